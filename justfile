@@ -21,7 +21,7 @@ fix:
     {{cargo}} fmt --manifest-path fuzz/Cargo.toml
     {{cargo}} clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 
-# All tests, or those that the arguments choose: `just test -p protocols --lib scram`
+# All tests, or those that the arguments choose: `just test -p protocols-base --lib scram`
 test *ARGUMENTS="--workspace":
     {{cargo}} test {{ARGUMENTS}}
 

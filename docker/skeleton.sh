@@ -19,7 +19,7 @@ for manifest in */Cargo.toml */*/Cargo.toml; do
   cp --parents "$manifest" "$skeleton"
   stub "$crate/src/lib.rs" ''
   # Cargo rejects a manifest that names a missing target, even one that it does not build.
-  for program in "$crate/src/main.rs" "$crate"/benches/*.rs; do stub "$program" 'fn main() {}'; done
+  for program in "$crate/src/main.rs" "$crate"/benches/*.rs "$crate/tests/main.rs"; do stub "$program" 'fn main() {}'; done
 done
 # openraft needs the code of cluster/no-histogram.
 cp --recursive --parents Cargo.toml Cargo.lock .cargo cluster/no-histogram "$skeleton"

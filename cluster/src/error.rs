@@ -1,9 +1,9 @@
 //! Errors of the public API, by what the caller may do next.
 
-use crate::authority::AuthorityError;
 use crate::files::FileError;
 use crate::runtime::JoinError;
 use crate::transport::TransportError;
+use crate::transport::authority::AuthorityError;
 use model::{GroupId, NodeId};
 
 /// Why a proposal failed.

@@ -3,8 +3,8 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::authentication::{Answer, Authentication, Client, Stripper};
-use protocols::dkim::{Signer, Verifier};
+use protocols_auth::authentication::{Answer, Authentication, Client, Stripper};
+use protocols_auth::dkim::{Signer, Verifier};
 
 fuzz_target!(|bytes: &[u8]| {
     let (message, records) = bytes.split_at(bytes.len() / 2);

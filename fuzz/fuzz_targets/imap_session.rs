@@ -7,7 +7,7 @@ mod imap_store;
 use imap_store::account::Account;
 use imap_store::connection::{Connection, config, plain};
 use libfuzzer_sys::fuzz_target;
-use protocols::limits::imap::{COMMAND_BYTES_MAX, OUTPUT_BYTES_PAUSE};
+use protocols_imap::limits::imap::{COMMAND_BYTES_MAX, OUTPUT_BYTES_PAUSE};
 use std::cell::RefCell;
 use std::rc::Rc;
 

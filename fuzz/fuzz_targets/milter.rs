@@ -3,7 +3,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::milter::{Change, Filter, HeaderFields, edit};
+use protocols_smtp::milter::{Change, Filter, HeaderFields, edit};
 
 fuzz_target!(|bytes: &[u8]| {
     let (answers, section) = bytes.split_at(bytes.len() / 2);

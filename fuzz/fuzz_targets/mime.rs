@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::mime::{Needle, Scanner, TextScope, TextSearch, bodystructure_text, envelope_text, preview};
+use protocols_base::mime::{Needle, Scanner, TextScope, TextSearch, bodystructure_text, envelope_text, preview};
 
 fuzz_target!(|bytes: &[u8]| {
     let (head, tail) = bytes.split_at(bytes.len() / 3);

@@ -3,9 +3,9 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::limits::reports::{DESTINATIONS_MAX, NAME_BYTES_MAX, SOURCES_MAX};
-use protocols::mime::Scanner;
-use protocols::reports::{Summary, destinations, dmarc, read_mail, read_packed, tls, tls_destinations};
+use protocols_auth::limits::reports::{DESTINATIONS_MAX, NAME_BYTES_MAX, SOURCES_MAX};
+use protocols_auth::reports::{Summary, destinations, dmarc, read_mail, read_packed, tls, tls_destinations};
+use protocols_base::mime::Scanner;
 
 fn check(summary: &Summary) {
     assert!(summary.sources.len() <= SOURCES_MAX + 1 && summary.domain.len() <= NAME_BYTES_MAX);

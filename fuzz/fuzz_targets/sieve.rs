@@ -2,8 +2,8 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::address::Address;
-use protocols::sieve::{Account, Library, Occasion, compile, run};
+use protocols_base::address::Address;
+use protocols_sieve::{Account, Library, Occasion, compile, run};
 use std::io;
 
 /// Answers by the length of what it is asked for.

@@ -7,7 +7,7 @@ mod driver;
 
 use driver::{Driver, config};
 use libfuzzer_sys::fuzz_target;
-use protocols::smtp::server::{Service, Tls};
+use protocols_smtp::server::{Service, Tls};
 
 fuzz_target!(|bytes: &[u8]| {
     let Some((first, input)) = bytes.split_first() else { return };

@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use protocols::unpack::{View, unpack};
+use protocols_jmap::unpack::{View, unpack};
 
 fuzz_target!(|bytes: &[u8]| {
     for subtype in ["ms-tnef", "pkcs7-mime"] {

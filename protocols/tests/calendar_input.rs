@@ -1,14 +1,14 @@
 //! What must hold for any bytes as calendar data or as a DAV request. Four fuzz targets share this file.
 
 use bytes::Bytes;
-use protocols::dav::{Element, Path, Request};
-use protocols::ical::content::{Component, as_text};
-use protocols::ical::file::{self, Joiner};
-use protocols::ical::object::Object;
-use protocols::ical::recurrence::{self, Budget};
-use protocols::ical::time::Range;
-use protocols::ical::view;
-use protocols::ical::zone::Zones;
+use protocols_dav::{Element, Path, Request};
+use protocols_ical::content::{Component, as_text};
+use protocols_ical::file::{self, Joiner};
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::{self, Budget};
+use protocols_ical::time::Range;
+use protocols_ical::view;
+use protocols_ical::zone::Zones;
 
 pub fn object(bytes: &[u8]) {
     let Ok(component) = Component::parse(bytes) else { return };

@@ -17,8 +17,9 @@ use std::rc::Rc;
 
 use crate::imap_store::account::Account;
 use crate::imap_store::connection::{Connection, config, plain};
-use protocols::imap::store::{Rights, StoreError};
-use protocols::imap::{Config, rights};
+use protocols_base::store::StoreError;
+use protocols_imap::store::Rights;
+use protocols_imap::{Config, rights};
 
 /// The transcript with the answers this run gave.
 struct Run {

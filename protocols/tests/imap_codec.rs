@@ -11,8 +11,8 @@ use imap_codec::imap_types::command::CommandBody;
 use imap_codec::imap_types::sequence::{SeqOrUid, Sequence, SequenceSet as TheirSet};
 use imap_codec::{CommandCodec, ResponseCodec};
 use proptest::prelude::*;
-use protocols::imap::parser::command::{Addressing, Command, command, split_tag};
-use protocols::imap::parser::sequence::{SequenceEnd, SequenceSet};
+use protocols_imap::parser::command::{Addressing, Command, command, split_tag};
+use protocols_imap::parser::sequence::{SequenceEnd, SequenceSet};
 
 fn ours(line: &[u8]) -> Option<Command> {
     let (_, mut cursor) = split_tag(line).ok()?;

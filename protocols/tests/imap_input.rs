@@ -8,8 +8,8 @@ use std::rc::Rc;
 use crate::imap_store::account::Account;
 use crate::imap_store::connection::{Connection, config, plain};
 use proptest::prelude::*;
-use protocols::imap::Config;
-use protocols::limits::imap::{COMMAND_BYTES_MAX, OUTPUT_BYTES_PAUSE, WRITE_BYTES_MAX};
+use protocols_imap::Config;
+use protocols_imap::limits::imap::{COMMAND_BYTES_MAX, OUTPUT_BYTES_PAUSE, WRITE_BYTES_MAX};
 
 /// Without STARTTLS, behind which plaintext is rightly treated by when it came.
 fn listener() -> Config {

@@ -1,22 +1,22 @@
 //! A mailbox of 100,000 messages: everything comes in pieces, and nothing is kept when the session idles. The test
-//! that prints timings asserts none: `cargo test --release -p protocols --test integration -- imap_scale --ignored --nocapture`.
+//! that prints timings asserts none: `cargo test --release -p protocols-tests --test integration -- imap_scale --ignored --nocapture`.
 
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::BytesMut;
-use protocols::imap::fetch::{self, FetchItem, FetchItems, FetchTarget, Implied, MessageFacts, Sink};
-use protocols::imap::parser::cursor::Cursor;
-use protocols::imap::parser::search::search as search_arguments;
-use protocols::imap::search;
-use protocols::imap::snapshot::Snapshot;
-use protocols::imap::store::{
+use protocols_base::mime::Scanner;
+use protocols_imap::fetch::{self, FetchItem, FetchItems, FetchTarget, Implied, MessageFacts, Sink};
+use protocols_imap::limits::imap::{FETCH_BATCH_MESSAGES, SEARCH_BATCH_MESSAGES, WRITE_BYTES_MAX};
+use protocols_imap::parser::cursor::Cursor;
+use protocols_imap::parser::search::search as search_arguments;
+use protocols_imap::search;
+use protocols_imap::snapshot::Snapshot;
+use protocols_imap::store::{
     Changes, Fetched, Flags, FolderId, MessageState, Reply, Request, Rights, Selected, Stored, UidSet,
 };
-use protocols::imap::{Config, Output, Session};
-use protocols::limits::imap::{FETCH_BATCH_MESSAGES, SEARCH_BATCH_MESSAGES, WRITE_BYTES_MAX};
-use protocols::mime::Scanner;
+use protocols_imap::{Config, Output, Session};
 
 const MESSAGES: u32 = 100_000;
 

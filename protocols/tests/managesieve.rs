@@ -8,9 +8,9 @@
 use crate::transcript::{Conversation, check_folder};
 use bytes::BytesMut;
 use proptest::prelude::*;
-use protocols::managesieve::{Config, Event, Refusal, Script, ScriptError, Scripts, Session, carry_out};
-use protocols::sasl::exchange::{Answer, Question};
-use protocols::sasl::{Material, Password, PasswordVerdict, ScramKeys, ScramVerdict};
+use protocols_base::sasl::exchange::{Answer, Question};
+use protocols_base::sasl::{Material, Password, PasswordVerdict, ScramKeys, ScramVerdict};
+use protocols_imap::managesieve::{Config, Event, Refusal, Script, ScriptError, Scripts, Session, carry_out};
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Mutex;

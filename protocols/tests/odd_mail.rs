@@ -7,7 +7,7 @@
 //! subject: what is expected of one view; views that are not named are not looked at
 //! ```
 
-use protocols::mime::{Address, Digest, Part, Scanner, preview};
+use protocols_base::mime::{Address, Digest, Part, Scanner, preview};
 use std::path::Path;
 
 struct Case {

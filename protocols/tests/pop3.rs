@@ -7,9 +7,9 @@
 
 use crate::transcript::{Conversation, check_folder, unescape};
 use proptest::prelude::*;
-use protocols::pop3::{Config, Event, Maildrop, Message, Refusal, Retrieval, Session};
-use protocols::sasl::exchange::{Answer, Question};
-use protocols::sasl::{Denial, Material, Password, PasswordVerdict, ScramKeys, ScramVerdict};
+use protocols_base::sasl::exchange::{Answer, Question};
+use protocols_base::sasl::{Denial, Material, Password, PasswordVerdict, ScramKeys, ScramVerdict};
+use protocols_imap::pop3::{Config, Event, Maildrop, Message, Refusal, Retrieval, Session};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -25,7 +25,7 @@ fn every_leniency_is_listed() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut used = BTreeSet::new();
     let crates = std::fs::read_dir(root).expect("the folder is there").map(|entry| entry.expect("an entry").path());
-    let crates = crates.chain(["../node", "../node/server"].map(|folder| root.join(folder)));
+    let crates = crates.chain(["../node", "../node/migration", "../node/server"].map(|folder| root.join(folder)));
     for sources in crates.map(|folder| folder.join("src")).filter(|sources| sources.is_dir()) {
         quirks_below(&sources, &mut used);
     }

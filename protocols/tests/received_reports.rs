@@ -1,6 +1,6 @@
 //! DMARC and TLS reports with the flaws that providers give them.
 
-use protocols::reports::{gzip, read_packed};
+use protocols_auth::reports::{gzip, read_packed};
 
 const DMARC: &str = "<feedback><report_metadata><org_name>Büro</org_name><email>a</email></report_metadata>\
     <policy_published><domain>x.example</domain></policy_published><record><row><source_ip>192.0.2.1</source_ip>\

@@ -12,9 +12,9 @@
 //! Expected are the actions in order, `discard` for none, or the errors. `has: LINE` and `lacks: LINE` look at new messages and changed
 //! ones, `note: TEXT` at the notes.
 
-use protocols::address::Address;
-use protocols::limits::sieve::REDIRECTS_DEFAULT;
-use protocols::sieve::{Account, Action, Edited, Library, Occasion, Outcome, Piece, Script, compile, extensions, run};
+use protocols_base::address::Address;
+use protocols_sieve::limits::sieve::REDIRECTS_DEFAULT;
+use protocols_sieve::{Account, Action, Edited, Library, Occasion, Outcome, Piece, Script, compile, extensions, run};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -300,7 +300,7 @@ fn scripts_decide_as_expected() {
 fn a_script_with_cr_line_ends_is_read_as_with_lf() {
     for end in ["\n", "\r\n", "\r"] {
         let script = "# rules\nredirect \"a@example.org\";\n".replace('\n', end);
-        let new = protocols::sieve::compile_new(script.as_bytes(), 1).unwrap();
+        let new = protocols_sieve::compile_new(script.as_bytes(), 1).unwrap();
         assert_eq!(new.reach().addresses.len(), 1, "{end:?}");
         assert_eq!(compile(script.as_bytes()).unwrap().reach(), new.reach());
     }

@@ -1,10 +1,8 @@
 //! Hostile scripts and messages: each is refused or given up within a bounded time, and no message is lost.
 
-use protocols::address::Address;
-use protocols::limits::sieve::{BODY_BYTES_MAX, REDIRECTS_DEFAULT, WORK_MAX};
-use protocols::sieve::{
-    Account, Action, Author, Library, Occasion, Outcome, compile, compile_new, run, run_for_author,
-};
+use protocols_base::address::Address;
+use protocols_sieve::limits::sieve::{BODY_BYTES_MAX, REDIRECTS_DEFAULT, WORK_MAX};
+use protocols_sieve::{Account, Action, Author, Library, Occasion, Outcome, compile, compile_new, run, run_for_author};
 use std::io;
 
 /// An account that answers every question with yes, and whose scripts include each other.
@@ -215,7 +213,7 @@ fn a_thousand_rules_search_a_large_body() {
 
 #[test]
 fn invalid_arguments_are_refused_in_new_scripts_only() {
-    let required: Vec<_> = protocols::sieve::extensions().collect();
+    let required: Vec<_> = protocols_sieve::extensions().collect();
     let error = |commands: &str| {
         let script = format!("require {required:?}; {commands}");
         assert!(compile(script.as_bytes()).is_ok(), "{commands}");
@@ -251,7 +249,7 @@ fn numbered(count: u32, text: &str) -> String {
 
 #[test]
 fn conflicting_actions_get_one_warning() {
-    let required: Vec<_> = protocols::sieve::extensions().collect();
+    let required: Vec<_> = protocols_sieve::extensions().collect();
     let warnings = |commands: &str, redirects_max: usize| {
         compile_new(format!("require {required:?}; {commands}").as_bytes(), redirects_max).unwrap().warnings()
     };

@@ -13,8 +13,8 @@ use tests::node::{Node, command};
 const PASSWORD: &str = "first of all";
 const YESCRYPT: &str = "$y$j9T$saltsaltsaltsalt$F73YbbNPmMPmqFHGH9qYvJKKOZe/Ulh2kP18oRl3MF1";
 const ANN: &str = "ann@localhost.localdomain";
-const POSTCONF: &str = include_str!("../../node/src/migration/postfix/tests/system_users.postconf");
-const DOVECONF: &str = include_str!("../../node/src/migration/postfix/tests/system_users.doveconf");
+const POSTCONF: &str = include_str!("../../node/migration/src/postfix/tests/system_users.postconf");
+const DOVECONF: &str = include_str!("../../node/migration/src/postfix/tests/system_users.doveconf");
 const MORE: &str = "inet_interfaces = all\nsmtpd_milters = inet:localhost:8891\n\
                     transport_maps = hash:/etc/postfix/transport\n\
                     smtp_sasl_auth_enable = yes\n\

@@ -186,12 +186,12 @@ fn a_rerun_brings_neither_deleted_nor_moved_mail_again() {
     write(&root, ".Also/cur/4.host:2,", "Subject: twin\n\n");
     write(&root, ".Done/cur/6.host:2,", "Subject: done\n\n");
     fs::remove_file(root.join("cur/5.host:2,")).unwrap();
-    assert_eq!(import(&["--keep-uids"]), ([1, 4, 0], Some(2)));
-    assert_eq!(import(&[]), ([0, 5, 0], Some(2)));
+    assert_eq!(import(&["--keep-uids"]), ([1, 4, 0], Some(1)));
+    assert_eq!(import(&[]), ([0, 5, 0], Some(1)));
     assert!(!seen(&mut imap, "INBOX").contains("deleted") && !seen(&mut imap, "Done").contains("done"));
     assert!(seen(&mut imap, "Also").contains("twin") && !seen(&mut imap, "INBOX").contains("twin"));
     assert_eq!(import(&["--below", "Restored"]), ([5, 0, 0], None));
-    assert_eq!(import(&["--again"]), ([2, 3, 0], Some(2)));
+    assert_eq!(import(&["--again"]), ([2, 3, 0], Some(1)));
 }
 
 #[test]

@@ -3,8 +3,8 @@
 //! A sender reserves its bytes before it sends them; reservations are served in order. Unless the operator has set a
 //! rate, only a node that is busy with mail is limited: a missing replica is the greater risk.
 
+use crate::health::load::Load;
 use crate::limits::{CATCH_UP_BURST, CATCH_UP_BYTES_PER_SECOND};
-use crate::load::Load;
 use crate::runtime::{Instant, sleep_until};
 use parking_lot::Mutex;
 use std::sync::Arc;

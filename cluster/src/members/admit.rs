@@ -1,10 +1,10 @@
 //! Admission of a node that wants to join: its proof is verified here, the directory decides the rest.
 
-use crate::context::NodeContext;
 use crate::error::ProposeError;
 use crate::members::join::{Admitted, JoinRequest, JoinResponse};
 use crate::members::peers;
 use crate::members::token::is_proved;
+use crate::node::context::NodeContext;
 use bytes::Bytes;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;

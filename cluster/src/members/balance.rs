@@ -1,12 +1,12 @@
 //! Balancing leadership: the leader of a group that another node should lead transfers it, a few groups at a time.
 
-use crate::context::NodeContext;
-use crate::fitness::Fitness;
+use crate::health::fitness::Fitness;
 use crate::limits::{
     BALANCE_INTERVAL, BALANCE_REST, BALANCE_STABLE_AFTER, CATCH_UP_LAG_MAX, CHANGE_TIMEOUT, STEP_DOWN_TIMEOUT,
     TRANSFERS_PER_ROUND,
 };
 use crate::members::leaders::preferred;
+use crate::node::context::NodeContext;
 use crate::raft::Replica;
 use crate::replicas::DirectoryRows;
 use crate::runtime::{Instant, beat};

@@ -2,8 +2,8 @@
 //! one, above all when a cluster shrinks (I15). A witness verifies nothing, and keeps its own replica until it has
 //! released every body. A salvage hands over the bodies of another data directory in the same way.
 
-use crate::context::NodeContext;
 use crate::limits::{REPLACE_TIMEOUT, SALVAGE_BATCH_BODIES, SALVAGE_BATCH_BYTES};
+use crate::node::context::NodeContext;
 use crate::runtime::{Instant, blocking, blocking_with};
 use crate::transport::Service;
 use bytes::Bytes;

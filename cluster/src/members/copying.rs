@@ -3,13 +3,13 @@
 //! The directory lists only the few shards that are moving now. The node finds the others by running the planner to its
 //! end, and takes their sizes from its peers.
 
-use crate::context::NodeContext;
+use crate::health::report::CopyProgress;
+use crate::health::status::{GroupStatus, Role};
 use crate::limits::{COPY_PAUSE_MAX, COPY_PROGRESS_INTERVAL};
 use crate::members::usage::{Measurements, is_placed_by_size};
+use crate::node::context::NodeContext;
 use crate::replicas::{DirectoryRows, PlacementInput, forecast};
-use crate::report::CopyProgress;
 use crate::runtime::Instant;
-use crate::status::{GroupStatus, Role};
 use model::GroupId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;

@@ -1,9 +1,9 @@
 //! The format version that the cluster uses: what a release adds is proposed only once every node supports it. The
 //! directory's leader raises the format and the directory verifies that; it is never lowered.
 
-use crate::context::NodeContext;
 use crate::error::StartError;
 use crate::limits::FORMAT_CHECK_INTERVAL;
+use crate::node::context::NodeContext;
 use model::directory::members::MemberCommand;
 use model::directory::view;
 use model::{FORMAT, GroupId, Reply};

@@ -1,18 +1,18 @@
 //! Samples this node's disk, clock and replicas, and exchanges vitals with the peers while something is wrong.
 //! Waits for nothing but its timer, so it runs on while the disk or a consensus task hangs.
 
-use crate::context::NodeContext;
-use crate::disk_health::{DiskCondition, DiskJudge, DiskReport, Sample, samples_in};
-use crate::fitness::{Fitness, Observed, Position, Vitals};
-use crate::group::Group;
-use crate::held_growth::HeldGrowth;
+use crate::health::disk::{DiskCondition, DiskJudge, DiskReport, Sample, samples_in};
+use crate::health::fitness::{Fitness, Observed, Position, Vitals};
+use crate::health::held_growth::HeldGrowth;
+use crate::health::status::{GroupStatus, Role};
 use crate::limits::{
     BLOCKED_AFTER, DISK_OPERATION_SLOW, DISK_PROBE_INTERVAL, HEALTH_SAMPLE_INTERVAL, REPLICA_LAG_MAX, VITALS_INTERVAL,
 };
 use crate::members::sick_leader;
 use crate::members::status_poll::{HealthRequest, request_health};
+use crate::node::context::NodeContext;
+use crate::raft::group::Group;
 use crate::runtime::{Instant, ticks};
-use crate::status::{GroupStatus, Role};
 use model::{Feature, GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;

@@ -4,14 +4,14 @@
 //! The node key is written before the first request, the identity last: a node that is interrupted in between retries
 //! with the same token and is the same node.
 
-use crate::authority::Authority;
 use crate::error::StartError;
 use crate::files::Files;
-use crate::identity::Identity;
 use crate::limits::{JOIN_CONTACT_TIMEOUT, JOIN_RETRY_WAIT, JOIN_TIMEOUT};
 use crate::members::peers;
 use crate::members::token::{Token, prove};
+use crate::replicas::identity::Identity;
 use crate::runtime::{Instant, blocking_with, sleep_until};
+use crate::transport::authority::Authority;
 use crate::transport::{Contact, JoinError, Network, Peer, join_request};
 use bytes::Bytes;
 use model::directory::row::{NodeFacts, TokenId};

@@ -8,12 +8,12 @@
 //! A probe fills a packet. A path that loses only large packets would pass heartbeats and no mail; its connections are
 //! closed, and since QUIC pads its handshake they stay closed. From then on it is a broken link like any other.
 
-use crate::context::NodeContext;
+use crate::health::links::{Link, Links, Probes, detours};
 use crate::limits::{
     DIAL_BACKOFF_MIN, LARGE_PROBES_LOST_MAX, LINK_CHECK_INTERVAL, LINK_PROBE_BYTES, LINK_PROBE_BYTES_LARGE,
     LINK_PROBE_INTERVAL, LINK_PROBE_TIMEOUT,
 };
-use crate::links::{Link, Links, Probes, detours};
+use crate::node::context::NodeContext;
 use crate::runtime::{Instant, beat, sleep};
 use crate::transport::{CallError, LinkFault, PeerStatus, Service};
 use bytes::Bytes;

@@ -47,8 +47,8 @@ pub use replica_gc::released_replicas;
 pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status, poll_nodes};
 pub use usage::{answer_usage, measure};
 
-use crate::context::NodeContext;
-use crate::runner::Scope;
+use crate::node::context::NodeContext;
+use crate::runtime::runner::Scope;
 use crate::transport::Peer;
 use model::NodeId;
 use std::collections::BTreeMap;

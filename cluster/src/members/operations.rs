@@ -2,15 +2,15 @@
 //! them out.
 
 use crate::error::{ProposeError, ReadError};
-use crate::fitness::Fitness;
-use crate::handle::Cluster;
-use crate::leaderless::Leaders;
+use crate::health::fitness::Fitness;
+use crate::health::leaderless::Leaders;
+use crate::health::report::{NodeHealth, NodeReport};
 use crate::limits::{DIAL_BACKOFF_MAX, FIND_NODE_TIMEOUT, NEW_CLUSTER_FOR_MS};
 use crate::members::token::Token;
 use crate::members::usage::Measurements;
 use crate::members::{placement_controller, status_poll};
+use crate::node::handle::Cluster;
 use crate::replicas::{DirectoryRows, PlacementInput, Step, lacks_room, waiting_for_room};
-use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::resolve;
 use futures::future::BoxFuture;

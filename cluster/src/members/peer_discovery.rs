@@ -1,9 +1,9 @@
 //! Discovering members through members. The directory of a node that was offline may lack its current leader, whose
 //! connections the node must reject: the members that it does know confirm the others, and their addresses.
 
-use crate::context::NodeContext;
 use crate::limits::STATUS_TIMEOUT;
 use crate::members::peers;
+use crate::node::context::NodeContext;
 use crate::replicas::DirectoryRows;
 use crate::runtime::Instant;
 use crate::transport::{Peer, Service};

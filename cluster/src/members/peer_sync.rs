@@ -1,11 +1,11 @@
 //! Keeps this node's peers in sync with the directory, and records which of its replicas have data.
 
-use crate::context::NodeContext;
 use crate::error::StartError;
 use crate::files::{FileError, Files};
 use crate::limits::PEER_SYNC_INTERVAL;
 use crate::members::peer_discovery::discover_peers;
 use crate::members::peers;
+use crate::node::context::NodeContext;
 use crate::runtime::blocking_with;
 use crate::transport::Peer;
 use model::NodeId;

@@ -1,7 +1,7 @@
 //! The placement controller, which runs on the directory's leader: polls all nodes, plans, and writes the plan into the
 //! directory. The directory rejects a plan that is based on old rows, so a deposed leader does no harm.
 
-use crate::context::NodeContext;
+use crate::health::quorum::is_majority;
 use crate::limits::{
     COPY_PROGRESS_INTERVAL, NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_COMPLETE,
     PLACEMENT_INTERVAL_IDLE,
@@ -9,7 +9,7 @@ use crate::limits::{
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::members::usage::Measurements;
 use crate::members::{copying, promotion};
-use crate::quorum::is_majority;
+use crate::node::context::NodeContext;
 use crate::replicas::{DesiredGroup, DirectoryRows, PlacementInput, SHARD_REPLICAS, Step, Usage, plan};
 use crate::runtime::Instant;
 use model::directory::members::MemberCommand;

@@ -1,7 +1,7 @@
 //! The last step of a promotion: a node that stores everything, but is listed as a witness, has that role removed.
 
-use crate::context::NodeContext;
 use crate::members::status_poll::{ObservedGroup, poll_nodes};
+use crate::node::context::NodeContext;
 use crate::runtime::blocking;
 use model::directory::members::MemberCommand;
 use model::directory::row::GroupRow;

@@ -1,9 +1,9 @@
 //! Detects which groups have lost their quorum, as far as this node can see: a majority of their voters does not
 //! respond to it, and no leader's heartbeats arrive. An election is no lost quorum: its voters respond.
 
-use crate::context::NodeContext;
+use crate::health::quorum::{LostQuorums, is_majority};
 use crate::limits::{HEARTBEAT_INTERVAL, PROBE_TIMEOUT, QUORUM_CHECK_INTERVAL};
-use crate::quorum::{LostQuorums, is_majority};
+use crate::node::context::NodeContext;
 use crate::runtime::{Instant, next_tick, sleep_until};
 use futures::future::join_all;
 use model::NodeId;

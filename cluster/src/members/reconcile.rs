@@ -2,14 +2,14 @@
 //! the voters by joint consensus. It removes learners that are left over as soon as there are any. The next leader continues an interrupted
 //! change.
 
-use crate::context::NodeContext;
-use crate::fitness::Fitness;
+use crate::health::fitness::Fitness;
+use crate::health::quorum::is_majority;
 use crate::limits::{
     CATCH_UP_LAG_MAX, CHANGE_TIMEOUT, RECONCILE_INTERVAL, RECONCILE_INTERVAL_IDLE, RECONCILED_GROUPS_MAX,
 };
-use crate::quorum::is_majority;
+use crate::node::context::NodeContext;
+use crate::node::release::has_confirmed_joining;
 use crate::raft::{ChangeError, Member, Members, Replica};
-use crate::release::has_confirmed_joining;
 use crate::replicas::{DesiredGroup, DirectoryRows};
 use crate::runtime::Instant;
 use futures::StreamExt;

@@ -1,10 +1,10 @@
 //! Registration of this node in the directory: its name, addresses, key, format and zone, and the replicas of a new
 //! cluster.
 
-use crate::context::NodeContext;
 use crate::error::{ProposeError, StartError};
 use crate::limits::{PROPOSE_TIMEOUT, REGISTRATION_BACKOFF_MAX, REGISTRATION_BACKOFF_MIN};
-use crate::runner::JobHandle;
+use crate::node::context::NodeContext;
+use crate::runtime::runner::JobHandle;
 use crate::runtime::{self, Instant, sleep};
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;

@@ -2,10 +2,10 @@
 //! leader, or another node on its behalf, confirms that the group has released it. Until then it counts, and may hold
 //! the only copy of an acknowledged message.
 
-use crate::context::NodeContext;
 use crate::limits::{REPLICA_GC_INTERVAL, REPLICA_GC_TIMEOUT};
 use crate::members::body_handover::hand_over;
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
+use crate::node::context::NodeContext;
 use crate::runtime::Instant;
 use crate::transport::Service;
 use bytes::Bytes;
@@ -104,7 +104,7 @@ fn is_released(reports: &BTreeMap<NodeId, StatusResponse>, group: GroupId, repli
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::status::{ClusterStatus, GroupStatus, Role};
+    use crate::health::status::{ClusterStatus, GroupStatus, Role};
 
     const GROUP: GroupId = GroupId(1);
 

@@ -1,9 +1,9 @@
 //! Keeps a sick node (I19) or a witness from leading, unless its group would have no leader otherwise.
 
-use crate::context::NodeContext;
-use crate::disk_health::DiskCondition;
-use crate::fitness::{Fitness, Vitals};
+use crate::health::disk::DiskCondition;
+use crate::health::fitness::{Fitness, Vitals};
 use crate::limits::{SICK_ELECTION_DELAY, STALLED_ELECTION_DELAY, WITNESS_ELECTION_DELAY};
+use crate::node::context::NodeContext;
 use crate::raft::Replica;
 use model::directory::row::NodeState;
 use model::{GroupId, NodeId};
@@ -128,8 +128,8 @@ fn best<'a>(group: GroupId, able: impl Iterator<Item = &'a Voter> + Clone) -> Op
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk_health::DiskCondition::{Full, Healthy, Hung, NearlyFull, Slow};
-    use crate::disk_health::DiskReport;
+    use crate::health::disk::DiskCondition::{Full, Healthy, Hung, NearlyFull, Slow};
+    use crate::health::disk::DiskReport;
 
     fn vitals(condition: DiskCondition) -> Vitals {
         let disk = DiskReport { condition, is_suspect: matches!(condition, Slow | Hung), ..DiskReport::default() };

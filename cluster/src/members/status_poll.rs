@@ -1,15 +1,15 @@
 //! Polling the status of all nodes.
 
-use crate::context::NodeContext;
-use crate::fitness::Vitals;
+use crate::health::fitness::Vitals;
+use crate::health::links::Links;
+use crate::health::report::{NodeHealth, NodeReport, WitnessReport};
+use crate::health::status::ClusterStatus;
 use crate::limits::STATUS_TIMEOUT;
-use crate::links::Links;
 use crate::members::copying::is_copying;
 use crate::members::link_check::{own_links, request_links};
+use crate::node::context::NodeContext;
 use crate::replicas::DesiredGroup;
-use crate::report::{NodeHealth, NodeReport, WitnessReport};
 use crate::runtime::Instant;
-use crate::status::ClusterStatus;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join_all, join4};

@@ -1,8 +1,8 @@
 //! Measures disks and shards for the placement controller.
 
-use crate::context::NodeContext;
-use crate::disk_health::DiskCondition;
+use crate::health::disk::DiskCondition;
 use crate::limits::{STATUS_TIMEOUT, USAGE_FRESH_FOR};
+use crate::node::context::NodeContext;
 use crate::replicas::{DirectoryRows, SHARD_REPLICAS, Usage};
 use crate::runtime::{Instant, blocking, timeout_at};
 use crate::transport::Service;

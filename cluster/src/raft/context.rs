@@ -2,13 +2,13 @@
 //! share.
 
 use crate::error::StartError;
-use crate::metrics::Counters;
+use crate::health::metrics::Counters;
 use crate::raft::checksums::Checksums;
-use crate::raft::compaction_trigger::{CompactionTrigger, LogBounds};
-use crate::raft::heartbeat_batch::HeartbeatBatches;
-use crate::raft::heartbeat_ticker::HeartbeatTicker;
 use crate::raft::history::History;
-use crate::raft::rpc::PeerClient;
+use crate::raft::log::compaction_trigger::{CompactionTrigger, LogBounds};
+use crate::raft::network::heartbeat_batch::HeartbeatBatches;
+use crate::raft::network::heartbeat_ticker::HeartbeatTicker;
+use crate::raft::network::rpc::PeerClient;
 use crate::raft::types::Member;
 use crate::runtime::Instant;
 use crate::transport::Transport;

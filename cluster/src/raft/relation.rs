@@ -2,7 +2,7 @@
 
 use crate::raft::context::ReplicaContext;
 use crate::raft::history::{Inquiry, Lineage};
-use crate::raft::rpc::PeerClient;
+use crate::raft::network::rpc::PeerClient;
 use model::NodeId;
 
 /// What the lineages say about a log that is not the group's.

@@ -3,8 +3,8 @@
 //! Passes committed entries to storage, which applies them once they are synced here (C4), notifies watchers, then
 //! completes the proposals. Has no state of its own: storage has the applied position.
 
+use crate::health::metrics::Counters;
 use crate::limits::{APPLY_ENTRIES_MAX, READ_BYTES_MAX};
-use crate::metrics::Counters;
 use crate::raft::checksums::Checksums;
 use crate::raft::codec;
 use crate::raft::completion::completed;

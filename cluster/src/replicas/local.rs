@@ -2,13 +2,13 @@
 //! its group has released it; the identity record is written before either, so that a crash leaves no unknown replica.
 
 use crate::error::StartError;
-use crate::group::Group;
-use crate::identity::{Identity, ReplicaRecord, ReplicaState};
+use crate::health::status::GroupStatus;
 use crate::limits::STARTING_GROUPS_MAX;
+use crate::raft::group::Group;
 use crate::raft::{Origin, Replica, ReplicaAddress, ReplicaContext, Replicas, SharedContext};
+use crate::replicas::identity::{Identity, ReplicaRecord, ReplicaState};
 use crate::routing::Groups;
 use crate::runtime::{self, JoinHandle, blocking_with};
-use crate::status::GroupStatus;
 use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt};
 use model::{GroupId, NodeId};

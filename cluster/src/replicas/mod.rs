@@ -1,6 +1,9 @@
 //! Which replicas exist: those on this node, those that the directory wants, and the plan from one to the other.
 
+pub(crate) mod compaction;
 mod directory;
+pub mod exclusion;
+pub(crate) mod identity;
 mod local;
 mod planner;
 #[cfg(test)]

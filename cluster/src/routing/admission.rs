@@ -1,8 +1,8 @@
 //! A leader that knows that it cannot commit rejects a proposal before appending it. Otherwise the entry would commit
 //! long after its sender was told to try again.
 
-use crate::disk_health::DiskCondition;
 use crate::error::ProposeError;
+use crate::health::disk::DiskCondition;
 use crate::raft::Replica;
 use crate::routing::Router;
 use faults::Fault;

@@ -30,9 +30,9 @@ mod witnesses;
 
 pub use read_view::ReadView;
 
-use crate::fitness::VitalsTable;
-use crate::group::Group;
+use crate::health::fitness::VitalsTable;
 use crate::raft::PeerClient;
+use crate::raft::group::Group;
 use fetch_locks::FetchLocks;
 use leader_cache::LeaderCache;
 use model::{GroupId, NodeId};

@@ -2,7 +2,7 @@
 //! lost (I8), until the deadline.
 
 use crate::error::ProposeError;
-use crate::fitness::Fitness;
+use crate::health::fitness::Fitness;
 use crate::limits::{CATCH_UP_WAIT_MAX, FORWARD_TIMEOUT, FORWARD_TIMEOUT_SLOW};
 use crate::raft::{Proposal, Replica};
 use crate::routing::Router;

@@ -5,9 +5,9 @@
 //! request at a time.
 
 use crate::error::ReadError;
-use crate::group::Group;
 use crate::limits::{CATCH_UP_WAIT_MAX, READ_INDEX_TIMEOUT, READ_TIMEOUT};
 use crate::raft::Replica;
+use crate::raft::group::Group;
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target};
 use crate::routing::message::{ReadIndexRequest, ReadIndexResponse, decode, encode};

@@ -1,6 +1,6 @@
 //! What delegation asks the router: whether the local replica can serve reads, and where the leader is.
 
-use crate::disk_health::DiskCondition;
+use crate::health::disk::DiskCondition;
 use crate::routing::Router;
 use model::{GroupId, NodeId};
 

@@ -1,8 +1,8 @@
 //! Views of groups without a local replica: opened on a node that has one, and pinned there while they are read.
 
 use crate::error::ReadError;
-use crate::group::Group;
 use crate::limits::{READ_TIMEOUT, VIEW_CHUNK_BYTES, VIEW_IDLE_MAX, VIEWS_SERVED_MAX};
+use crate::raft::group::Group;
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target, exists};
 use crate::routing::message::{ViewQuery, ViewRequest, ViewResponse, decode, encode};

@@ -1,14 +1,14 @@
 //! Nodes that hold a shard, and one that does not: all propose, read and watch the same.
 
 use super::*;
-use crate::authority::Authority;
 use crate::error::{ProposeError, ReadError};
 use crate::files::Files;
-use crate::identity::{Identity, ReplicaRecord, ReplicaState};
 use crate::raft::{Member, Proposal, RaftService, SharedContext};
 use crate::replicas::LocalReplicas;
+use crate::replicas::identity::{Identity, ReplicaRecord, ReplicaState};
 use crate::runtime::Instant;
 use crate::testing::open_store;
+use crate::transport::authority::Authority;
 use crate::transport::{Duplex, Handler, Peer, Service, Transport, TransportOptions};
 use crate::watch::Notice;
 use bytes::Bytes;

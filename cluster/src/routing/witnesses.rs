@@ -1,6 +1,6 @@
 //! Keeps reads and pushed bodies away from a witness while full nodes can take them: it may be small and distant.
 
-use crate::fitness::{Fitness, VitalsTable};
+use crate::health::fitness::{Fitness, VitalsTable};
 use crate::routing::Router;
 use model::{GroupId, NodeId};
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ fn spares_witness(vitals: &VitalsTable, leader: Option<NodeId>, others: &BTreeSe
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fitness::Observed;
+    use crate::health::fitness::Observed;
 
     /// On node 1, while node 3 is a witness.
     fn spares(leader: u64, others: &[u64], unresponsive: &[u64]) -> bool {

@@ -7,15 +7,18 @@
 
 mod beat;
 mod blocking;
-mod clock;
+pub mod clock;
+mod instant;
+pub mod live;
 mod random;
+pub mod runner;
 pub mod simulation;
 mod task;
 mod timer;
 
 pub use beat::{align_beats, beat_after, next_beat, next_tick};
 pub use blocking::{Waiter, blocking, blocking_detached, blocking_with};
-pub use clock::Instant;
+pub use instant::Instant;
 pub use random::{fill_random, random, random_bytes};
 pub use task::{JoinError, JoinHandle, catch_panic, spawn};
 pub use timer::{Elapsed, Sleep, Ticks, Timeout, beat, sleep, sleep_until, ticks, timeout, timeout_at};

@@ -13,62 +13,49 @@
 //!            has accepted it; the instance is drawn by each process
 //! ```
 
-mod accept;
-mod any_time;
+pub mod authority;
 mod backend;
-mod congestion;
 mod detour;
-mod dial;
-mod drivers;
-mod duplicate_process;
 mod error;
 mod fault;
 mod frame;
 mod handler;
-mod handshake_limit;
-mod join_handshake;
-mod log_throttle;
-mod outgoing;
-mod path_delay;
 mod peer;
-mod peer_table;
 mod protocol;
 mod quic;
 mod service;
-mod settings;
-mod socket;
 mod stream;
 #[cfg(test)]
 mod tests;
-mod unknown_peers;
+pub(crate) mod tls;
 
 pub use backend::{MakeRequest, Network, Port, serve};
-pub use dial::resolve;
 pub use error::{CallError, JoinError, TransportError};
 pub use fault::LinkFault;
 pub use frame::{Duplex, FrameReceiver, FrameSender};
 pub use handler::Handler;
-pub use join_handshake::{Contact, join_request};
 pub use peer::{Peer, PeerStatus};
+pub use quic::dial::resolve;
+pub use quic::join_handshake::{Contact, join_request};
 pub use service::{Lane, Service};
 pub use stream::{FrameSink, FrameSource};
 
-use crate::authority::Authority;
 use crate::limits::{
     CERTIFICATE_CHECK_INTERVAL, CLOSE_TIMEOUT, FRAME_BYTES_MAX, JOINS_MAX, REMOVAL_CHECK_INTERVAL, REMOVED_FOR_MIN,
 };
 use crate::runtime::{self, Instant, timeout, timeout_at};
+use crate::transport::authority::Authority;
 use bytes::Bytes;
 use detour::{Detour, Detours};
-use dial::Dialer;
-use duplicate_process::{Instance, Rejections};
 use error::Code;
-use handshake_limit::HandshakeLimits;
-use log_throttle::LogThrottle;
 use model::NodeId;
 use parking_lot::Mutex;
 use protocol::VERSION;
 use quic::QuicTransport;
+use quic::dial::Dialer;
+use quic::duplicate_process::{Instance, Rejections};
+use quic::handshake_limit::HandshakeLimits;
+use quic::log_throttle::LogThrottle;
 use quinn::Endpoint;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -120,11 +107,11 @@ impl Transport {
         if let Some(network) = network {
             return Ok(over(Backend::Custom(network.bind(bind, node, key, handler)?)));
         }
-        let server = settings::server(&authority)?;
+        let server = quic::settings::server(&authority)?;
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
         let socket = socket.map_err(|error| TransportError::Bind { address: bind, error })?;
-        let endpoint = settings::endpoint(&authority)?;
-        let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(drivers::Drivers::default()));
+        let endpoint = quic::settings::endpoint(&authority)?;
+        let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(quic::drivers::Drivers::default()));
         let endpoint = endpoint.map_err(|error| TransportError::Bind { address: bind, error })?;
         let (instance, rejections) = (Instance::draw().map_err(TransportError::Tls)?, Arc::<Rejections>::default());
         let quic = Arc::new(QuicTransport {
@@ -141,7 +128,7 @@ impl Transport {
             stopping: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
-        quic.clone().spawn(accept::run(quic.clone()));
+        quic.clone().spawn(quic::accept::run(quic.clone()));
         quic.clone().spawn(renew(quic.authority.clone()));
         Ok(over(Backend::Quic(quic)))
     }
@@ -161,14 +148,18 @@ impl Transport {
         match &self.backend {
             Backend::Quic(quic) => {
                 let peer = quic.rejections.evicted().await;
-                format!("node {} rejected this process: {}", peer.0, duplicate_process::rejection_reason(self.node))
+                format!(
+                    "node {} rejected this process: {}",
+                    peer.0,
+                    quic::duplicate_process::rejection_reason(self.node)
+                )
             }
             Backend::Custom(_) => std::future::pending().await,
         }
     }
 
     /// Waits until it is certain that this node was removed from the cluster: a peer says so, and none accepts its
-    /// connections. One peer is not enough: a node that was recovered alone ([`crate::recover`]) considers all others
+    /// connections. One peer is not enough: a node that was recovered alone ([`crate::repair::recover`]) considers all others
     /// removed, also a healthy majority.
     pub async fn removed(&self) {
         let Backend::Quic(quic) = &self.backend else { return std::future::pending().await };
@@ -206,7 +197,7 @@ impl Transport {
     /// The directory may be about to list them.
     pub fn forget_unknown_peers(&self) {
         if let Backend::Quic(quic) = &self.backend {
-            quic.peer_table.lock().unknown_peers = unknown_peers::UnknownPeers::default();
+            quic.peer_table.lock().unknown_peers = quic::unknown_peers::UnknownPeers::default();
         }
     }
 

@@ -1,6 +1,6 @@
 //! Tells mail that a program has sent from mail that a person has written. Pure.
 
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 
 /// Whether a header is that of an automatic reply, a receipt, a bounce or a report (RFC 3834, RFC 8098).
 pub fn is_automatic(head: &[u8]) -> bool {

@@ -341,8 +341,8 @@ mod tests {
             body.write(chunk, push).await.unwrap();
         }
         let end = bytes.len() as u64 + 3;
-        let read =
-            body.inspect(b"top".to_vec(), move |source, _| protocols::mime::read_range(source, 0..end, usize::MAX));
+        let read = body
+            .inspect(b"top".to_vec(), move |source, _| protocols_base::mime::read_range(source, 0..end, usize::MAX));
         assert!(read.await.unwrap().unwrap() == [b"top", bytes].concat());
         let head = Head { fields: b"A: b\r\n".to_vec(), filled: [b'h'; HEAD_BYTES] };
         let whole = body.finish_below(head, push).await.unwrap();

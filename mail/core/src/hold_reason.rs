@@ -4,7 +4,7 @@
 use mail_api::admin::QueueItem;
 use model::queue::HELD;
 use model::queue::row::QueueRow;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 
 const QUARANTINED: &str = "quarantined:";
 /// Follows [`QUARANTINED`].

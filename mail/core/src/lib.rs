@@ -32,7 +32,6 @@ pub mod replication;
 pub mod retry;
 pub mod runner;
 pub mod settings;
-pub mod submissions;
 pub mod threads;
 pub mod time;
 pub mod trace;

@@ -9,7 +9,7 @@ use cluster::runtime::blocking;
 use model::mailbox::MailboxCommand;
 use model::mailbox::thread::ThreadKeys;
 use model::{BodyHash, BodyRef};
-use protocols::mime::Relations;
+use protocols_base::mime::Relations;
 use std::sync::Arc;
 use std::{fmt, io};
 

@@ -3,7 +3,7 @@
 
 pub mod plausible;
 
-pub use protocols::amount::{count, quota_text, size_text};
+pub use protocols_base::amount::{count, quota_text, size_text};
 
 use std::time::Duration;
 

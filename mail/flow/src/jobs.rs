@@ -26,7 +26,7 @@ use mail_core::settings::Settings;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::learning::{existing_mail, kept_mail};
 use mail_logins::sources::Sources;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use mail_mailbox::upkeep::{account_upgrade, reaper, removed_accounts, sharing_hints};
 use std::time::Duration;
 

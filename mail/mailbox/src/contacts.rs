@@ -8,8 +8,8 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{ObjectRow, object};
 use model::{AccountId, ModSeq, Read, ReadError};
 use parking_lot::Mutex;
-use protocols::jmap::contacts::each;
-use protocols::limits::contacts::CARDS_PER_READ;
+use protocols_jmap::contacts::each;
+use protocols_jmap::limits::contacts::CARDS_PER_READ;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hasher as _};
@@ -131,7 +131,7 @@ fn hash(address: &str) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mailbox::sample::Sample;
+    use crate::sample::Sample;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::{MailboxCommand, Rules};
 

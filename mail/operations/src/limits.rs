@@ -6,4 +6,4 @@ pub mod alerts;
 pub mod backup;
 pub mod console;
 
-pub use mail::limits::*;
+pub use mail_access::limits::*;

@@ -33,7 +33,7 @@ pub struct AccessRow {
     /// What the owner calls it.
     pub name: String,
     /// The protocols that take it, in small letters; empty for all. A session is for all, and may have a tag here that says how it
-    /// was opened (`mail::auth::passwords::Origin`).
+    /// was opened (`mail_logins::auth::passwords::Origin`).
     pub protocols: Vec<String>,
     /// When it was made.
     pub created_at: UnixMillis,

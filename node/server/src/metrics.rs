@@ -1,4 +1,4 @@
-//! The page that `/metrics` serves: counters of the services (`mail::metrics`), and what is read when the page is asked for.
+//! The page that `/metrics` serves: counters of the services (`mail_core::metrics`), and what is read when the page is asked for.
 
 mod damage;
 mod exposition;

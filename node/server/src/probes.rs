@@ -8,16 +8,16 @@ use crate::doctor::{Probe, read_greeting};
 use crate::milter::Connection;
 use futures::future::{BoxFuture, select_ok};
 use futures::{FutureExt, StreamExt, stream};
-use mail::directory::routing::Endpoint;
-use mail::health::{Finding, Kind, Level, is_disk_hung};
-use mail::limits::health::{
+use mail_core::directory::routing::Endpoint;
+use mail_core::health::{Finding, Kind, Level, is_disk_hung};
+use mail_core::limits::health::{
     LIST_PROBE_INTERVAL, LIST_SUSPECT_INTERVAL, MILTER_PROBE_INTERVAL, MILTER_SUSPECT_INTERVAL, PROBE_TICK,
     PROBES_AT_ONCE, RELAY_PROBE_INTERVAL, RELAY_SUSPECT_INTERVAL,
 };
-use mail::metrics::{Counter, Refusal};
-use mail::runner::JobHandle;
-use mail::settings::Values;
-use mail::spam::lists_in_use::ListInUse;
+use mail_core::metrics::{Counter, Refusal};
+use mail_core::runner::JobHandle;
+use mail_core::settings::Values;
+use mail_junk::spam::lists_in_use::ListInUse;
 use mail_operations::doctor::SmtpProbe;
 use mail_operations::limits::alerts::PROBE_TIMEOUT;
 use std::collections::BTreeMap;

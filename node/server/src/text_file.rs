@@ -8,8 +8,8 @@ pub(crate) mod tests;
 pub use pem::{certificates, private_key};
 
 use crate::limits::SMALL_FILE_BYTES_MAX;
-use mail::units::size_text;
-use protocols::text::{self, Decoded, Doubt};
+use mail_core::units::size_text;
+use protocols_base::text::{self, Decoded, Doubt};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;

@@ -1,29 +1,33 @@
 //! The top-level commands with their help, and the flags that many share. Each group has its arguments in its own file.
 
-use super::access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
-use super::account::AccountCommand;
-use super::address::AliasCommand;
-use super::alert::AlertCommand;
-use super::backup::BackupCommand;
-use super::calendar::CalendarCommand;
-use super::certificate::CertificateCommand;
-use super::doctor::DoctorArguments;
-use super::domain::DomainCommand;
-use super::group::GroupCommand;
-use super::mail::ExportArguments;
-use super::members::{NodeCommand, ShardCommand, TokenCommand};
-use super::personal::ImportKind;
-use super::queue::QueueCommand;
-use super::quota::QuotaCommand;
-use super::restore::RestoreArguments;
-use super::roles::{ApiTokenCommand, AuditArguments};
-use super::route::RouteCommand;
+use super::flow::queue::QueueCommand;
+use super::flow::route::RouteCommand;
+use super::flow::sieve::SieveCommand;
+use super::flow::spam;
+use super::hosting::certificate::CertificateCommand;
+use super::hosting::domain::DomainCommand;
+use super::operation::alert::AlertCommand;
+use super::operation::backup::BackupCommand;
+use super::operation::doctor::DoctorArguments;
+use super::operation::members::{NodeCommand, ShardCommand, TokenCommand};
+use super::operation::restore;
+use super::operation::restore::RestoreArguments;
+use super::people::access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
+use super::people::account::AccountCommand;
+use super::people::address::AliasCommand;
+use super::people::calendar::CalendarCommand;
+use super::people::group::GroupCommand;
+use super::people::quota::QuotaCommand;
+use super::people::roles::{ApiTokenCommand, AuditArguments};
+use super::people::undelete::UndeleteArguments;
+use super::people::{auth, undelete};
 use super::sendmail::SendmailCommand;
 use super::settings::SettingsCommand;
+use super::setup;
 use super::setup::SetupArguments;
-use super::sieve::SieveCommand;
-use super::undelete::UndeleteArguments;
-use super::{auth, mail, restore, setup, spam, undelete};
+use super::transfer::mail;
+use super::transfer::mail::ExportArguments;
+use super::transfer::personal::ImportKind;
 use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
 use node_server::config::Settings;
@@ -336,8 +340,8 @@ pub enum ClusterCommand {
         listing: Listing,
     },
     /// List the messages that have no sound copy on any node, or remove them
-    #[command(after_help = super::lost_mail::HELP)]
-    LostMail(super::lost_mail::LostMailArguments),
+    #[command(after_help = super::operation::lost_mail::HELP)]
+    LostMail(super::operation::lost_mail::LostMailArguments),
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
         after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nIt refuses while most of the other nodes answer.\nExample:\n  mailnode cluster recover --data /srv/mail"

@@ -5,8 +5,8 @@
 
 use super::arguments::Consent;
 use super::exit::Failure;
+use super::operation::status::duration;
 use super::run::call;
-use super::status::duration;
 use super::time::period;
 use mail_api::admin::{Descriptor, Retained, Risk, command};
 use node_server::admin::{Client, ClientError};

@@ -3,7 +3,8 @@
 
 use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
-use super::{address, consent, listing};
+use super::people::address;
+use super::{consent, listing};
 use clap::Args;
 use mail_api::admin::{AddressChange, ChangeReport, Command, EffectChange, EffectKind, Effects};
 use node_server::admin::{Client, ClientError};

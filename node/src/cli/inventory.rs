@@ -2,7 +2,8 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
-use super::{address, listing};
+use super::listing;
+use super::people::address;
 use mail_api::admin::{Inventory, InventoryItem, Note, command};
 use node_server::admin::Client;
 use node_server::terminal::table;

@@ -4,9 +4,9 @@ use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use indicatif::HumanBytes;
-use mail::hold_reason::HoldReason;
-use mail::trace::sentence;
 use mail_api::admin::AccountOrder;
+use mail_core::hold_reason::HoldReason;
+use mail_core::trace::sentence;
 use node_server::admin::{
     AccessItem, AccountItem, AliasItem, DomainItem, GroupItem, QueueItem, QuotaItem, ReceivedReports, ReportItem,
     SendingLimitItem, SieveFailureItem, TraceReport,
@@ -31,7 +31,7 @@ pub fn domains(items: &[DomainItem], how: Listing) -> Result<Exit, Failure> {
     };
     for (name, faults) in items.iter().filter(|_| !how.json).filter_map(|at| Some((&at.name, at.dns_faults.as_ref()?)))
     {
-        super::address::warn(&format!("{faults}; see: mailnode dns {name} --check"));
+        super::people::address::warn(&format!("{faults}; see: mailnode dns {name} --check"));
     }
     show(items, how, &["DOMAIN", "ACCOUNTS", "CATCH-ALL", "ALIAS OF", "TENANT"], row)
 }

@@ -2,8 +2,8 @@
 //! gets these look-ups. One that fails makes the question shorter, and leaves the error to the command itself.
 
 use super::effects::question;
-use mail::directory::login_name;
 use mail_api::admin::{Inventory, InventoryItem, command};
+use mail_core::directory::login_name;
 use node_server::admin::{Client, some_of};
 
 /// The values of [`InventoryItem::on_removal`], each with its heading.

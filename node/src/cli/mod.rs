@@ -1,72 +1,27 @@
 //! The command line: parses, then either runs a node or talks to a running one over its admin socket.
 
-mod access;
-mod account;
-mod account_removal;
-mod address;
-mod alert;
 mod arguments;
-mod auth;
-mod backup;
-mod backup_access;
-mod brand;
-mod calendar;
-mod certificate;
 mod consent;
-mod doctor;
-mod domain;
-mod domain_file;
-mod domain_rename;
 mod effects;
-mod encoding;
 mod exit;
-mod export;
-mod export_directory;
-mod group;
+mod flow;
 mod guesses;
 mod help;
-mod identity;
-mod imap_accounts;
-mod imap_server;
-mod import;
-mod import_postfix;
+mod hosting;
 mod inventory;
-mod leaver;
 mod listing;
 mod losses;
-mod lost_mail;
-mod mail;
 mod man_pages;
-mod members;
-mod password;
-mod password_link;
-mod personal;
-mod queue;
-mod quota;
-mod rebuild;
-mod recover;
+mod operation;
+mod people;
 #[cfg(test)]
 mod reference;
-mod restore;
-mod retention;
-mod roles;
-mod route;
 mod run;
-mod salvage;
-mod send_as;
 pub mod sendmail;
 mod settings;
 mod setup;
-mod sieve;
-mod sieve_global;
-mod spam;
-mod status;
-mod summary;
-mod systemd;
-mod tenant;
 mod time;
-mod undelete;
-mod verify;
+mod transfer;
 mod waiting;
 
 pub use arguments::Arguments;
@@ -75,6 +30,7 @@ pub use exit::Exit;
 use arguments::{ClusterCommand, Command};
 use clap::{CommandFactory, FromArgMatches};
 use exit::Failure;
+use flow::sieve::SieveCommand;
 use mail_api::admin::HostnameChange;
 use node_server::boot::{self, AfterStop, BootError};
 use node_server::config::{self, Config};
@@ -83,7 +39,6 @@ use node_server::observe::logging;
 use node_server::privileges::{self, RunsAs};
 use node_server::runtime;
 use node_server::search::documents;
-use sieve::SieveCommand;
 use std::os::unix::process::CommandExt;
 
 /// Runs the whole program; what it returns becomes the exit code.
@@ -102,7 +57,9 @@ pub fn main() -> Exit {
     match arguments.command {
         None => node(arguments),
         Some(Command::Setup(setup)) => setup::run(arguments.settings, *setup).unwrap_or_else(Failure::tell),
-        Some(Command::Doctor(doctor)) => doctor::run(arguments.settings, &doctor).unwrap_or_else(Failure::tell),
+        Some(Command::Doctor(doctor)) => {
+            operation::doctor::run(arguments.settings, &doctor).unwrap_or_else(Failure::tell)
+        }
         Some(Command::PamHelper(flags)) => match node_server::sources::pam::helper::run(&flags) {
             Ok(()) => Exit::Done,
             Err(error) => exit::tell(&error, Exit::NotStarted),
@@ -114,24 +71,24 @@ pub fn main() -> Exit {
             Exit::Done
         }
         Some(Command::ManPages { directory }) => man_pages::run(&directory).unwrap_or_else(Failure::tell),
-        Some(Command::Sieve(SieveCommand::Check { script, limit })) => sieve::check(&script, limit),
+        Some(Command::Sieve(SieveCommand::Check { script, limit })) => flow::sieve::check(&script, limit),
         Some(Command::Sieve(SieveCommand::Test { script, message, from, to, limit })) => {
-            sieve::test(&script, &message, from, to, limit).unwrap_or_else(Failure::tell)
+            flow::sieve::test(&script, &message, from, to, limit).unwrap_or_else(Failure::tell)
         }
         Some(command) => match Config::data_directory(arguments.settings) {
             Ok(data) => match command {
                 Command::Cluster(ClusterCommand::Rebuild { yes }) => {
-                    rebuild::run(&data, yes).unwrap_or_else(Failure::tell)
+                    operation::rebuild::run(&data, yes).unwrap_or_else(Failure::tell)
                 }
                 Command::Cluster(ClusterCommand::LostMail(arguments)) => {
-                    lost_mail::run(&data, &arguments).unwrap_or_else(Failure::tell)
+                    operation::lost_mail::run(&data, &arguments).unwrap_or_else(Failure::tell)
                 }
-                Command::Cluster(ClusterCommand::Recover { yes }) => recover::run(&data, yes),
+                Command::Cluster(ClusterCommand::Recover { yes }) => operation::recover::run(&data, yes),
                 Command::Cluster(ClusterCommand::Salvage { directory, consent }) => {
-                    salvage::run(&data, &directory, consent).unwrap_or_else(Failure::tell)
+                    operation::salvage::run(&data, &directory, consent).unwrap_or_else(Failure::tell)
                 }
                 Command::Cluster(ClusterCommand::SetAside { owner, into, listing }) => {
-                    salvage::set_aside(&data, owner.zip(into), listing).unwrap_or_else(Failure::tell)
+                    operation::salvage::set_aside(&data, owner.zip(into), listing).unwrap_or_else(Failure::tell)
                 }
                 command => run::run(&data, command).unwrap_or_else(|failure| failure.tell()),
             },

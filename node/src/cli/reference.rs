@@ -3,7 +3,7 @@
 
 use super::Arguments;
 use clap::{Arg, ArgAction, Command, CommandFactory};
-use mail::settings::{TABLE, find};
+use mail_core::settings::{TABLE, find};
 use node_server::config::{Config, Settings, services};
 use std::path::Path;
 

@@ -1,17 +1,19 @@
 //! Carries out a command against a running node and shows what came back.
 
-use super::account::AccountCommand;
 use super::arguments::{Command, Listing, PasswordSource, ReportsCommand};
 use super::exit::{Exit, Failure};
-use super::personal::ImportKind;
-use super::sieve::SieveCommand;
-use super::{
-    access, address, export, group, identity, import, listing, mail, members, password, queue, quota, sieve_global,
-    status,
-};
-use ::mail::auth::passwords::strength::{self, Weak};
-use ::mail::directory::login_name;
+use super::flow::sieve::SieveCommand;
+use super::flow::{queue, sieve_global};
+use super::hosting::identity;
+use super::listing;
+use super::operation::{members, status};
+use super::people::account::AccountCommand;
+use super::people::{access, address, export, group, import, password, quota};
+use super::transfer::mail;
+use super::transfer::personal::ImportKind;
 use mail_api::admin::{self, command};
+use mail_core::directory::login_name;
+use mail_logins::auth::passwords::strength::{self, Weak};
 use node_server::admin::{Client, ClientError};
 use std::io::{self, IsTerminal};
 use std::path::Path;
@@ -30,27 +32,29 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Account(AccountCommand::Export { file, format, domains, force }) => {
             return export::run(&mut Client::connect(data)?, file.as_deref(), format, domains, force);
         }
-        Command::Account(AccountCommand::Leave(arguments)) => return super::leaver::leave(data, arguments),
-        Command::Import(ImportKind::Postfix(arguments)) => return super::import_postfix::run(data, &arguments),
+        Command::Account(AccountCommand::Leave(arguments)) => return super::people::leaver::leave(data, arguments),
+        Command::Import(ImportKind::Postfix(arguments)) => {
+            return super::transfer::import_postfix::run(data, &arguments);
+        }
         Command::Import(ImportKind::Mail(command)) => return mail::import(data, command),
-        Command::Import(ImportKind::Personal(command)) => return super::personal::import(data, command),
-        Command::Auth(command) => return super::auth::run(data, command),
+        Command::Import(ImportKind::Personal(command)) => return super::transfer::personal::import(data, command),
+        Command::Auth(command) => return super::people::auth::run(data, command),
         Command::Settings(command) => return super::settings::run(data, command),
-        Command::Spam(command) => return super::spam::run(data, command),
+        Command::Spam(command) => return super::flow::spam::run(data, command),
         Command::Export(arguments) => return mail::export(data, arguments),
-        Command::Backup(command) => return super::backup::run(data, command),
-        Command::Restore(arguments) => return super::restore::run(data, arguments),
+        Command::Backup(command) => return super::operation::backup::run(data, command),
+        Command::Restore(arguments) => return super::operation::restore::run(data, arguments),
         _ => {}
     }
     let mut client = Client::connect(data)?;
     match command {
-        Command::Domain(command) => super::domain::run(&mut client, command),
+        Command::Domain(command) => super::hosting::domain::run(&mut client, command),
         Command::Dns { domain, check, listing: how } => identity::dns(&mut client, domain, check, how),
-        Command::Account(command) => super::account::run(&mut client, command),
+        Command::Account(command) => super::people::account::run(&mut client, command),
         Command::Group(command) => group::run(&mut client, command),
-        Command::Calendar(command) => super::calendar::run(&mut client, command),
+        Command::Calendar(command) => super::people::calendar::run(&mut client, command),
         Command::Quota(command) => quota::run(&mut client, command),
-        Command::Undelete(arguments) => super::undelete::run(data, &mut client, &arguments),
+        Command::Undelete(arguments) => super::people::undelete::run(data, &mut client, &arguments),
         Command::Session(command) => access::session(&mut client, command),
         Command::AppPassword(command) => access::app_password(&mut client, command),
         Command::Passkey(command) => access::passkey(&mut client, command),
@@ -61,23 +65,23 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         }
         Command::Status { listing: how, watch: false, jobs } => status(&mut client, how, jobs),
         Command::Status { listing: how, watch: true, .. } => watch(data, how),
-        Command::Summary(how) => super::summary::run(&mut client, how),
-        Command::Verify(how) => super::verify::run(&mut client, how),
-        Command::Certificate(command) => super::certificate::run(&mut client, command),
-        Command::Alert(command) => super::alert::run(&mut client, command),
-        Command::ApiToken(command) => super::roles::api_token(&mut client, command),
-        Command::Audit(arguments) => super::roles::audit(&mut client, &arguments),
+        Command::Summary(how) => super::operation::summary::run(&mut client, how),
+        Command::Verify(how) => super::operation::verify::run(&mut client, how),
+        Command::Certificate(command) => super::hosting::certificate::run(&mut client, command),
+        Command::Alert(command) => super::operation::alert::run(&mut client, command),
+        Command::ApiToken(command) => super::people::roles::api_token(&mut client, command),
+        Command::Audit(arguments) => super::people::roles::audit(&mut client, &arguments),
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),
         Command::Trace { about, listing: how } => listing::trace(&client.call(command::Trace { about })?, how),
-        Command::Sieve(SieveCommand::User(command)) => super::leaver::scripts(&mut client, command),
+        Command::Sieve(SieveCommand::User(command)) => super::people::leaver::scripts(&mut client, command),
         Command::Sieve(SieveCommand::Global(command)) => sieve_global::run(&mut client, command),
         Command::Sieve(SieveCommand::Errors { address, listing: how }) => {
             listing::sieve_failures(&client.call(command::SieveFailures { address })?, how)
         }
         Command::Queue(command) => queue::run(&mut client, command),
-        Command::Route(command) => super::route::run(&mut client, command),
+        Command::Route(command) => super::flow::route::run(&mut client, command),
         Command::Reports(ReportsCommand::List { domain, listing: how }) => {
             listing::reports(&client.call(command::ReportList { domain })?, how)
         }

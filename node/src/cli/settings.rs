@@ -1,16 +1,16 @@
 //! `settings …`
 
-use super::address::warn;
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_file, show};
+use super::people::address::warn;
 use super::run::call;
 use clap::{Args, Subcommand};
-use mail::settings::Kind;
 use mail_api::admin::{
     SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
     SettingsOutcome, command,
 };
+use mail_core::settings::Kind;
 use node_server::config::{login_item, read_logins, read_shared, shared_setting};
 use node_server::limits::SMALL_FILE_BYTES_MAX;
 use node_server::terminal::{Destructive, table};

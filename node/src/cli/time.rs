@@ -38,7 +38,7 @@ fn parse(text: &str, now: UnixMillis, zone: &impl TimeZone) -> Result<UnixMillis
         let time = times.earliest().min(times.latest()).ok_or("this time does not exist in the local time zone")?;
         u64::try_from(time).ok()
     } else {
-        let age = mail::units::duration(text).ok_or(EXPECTED)?;
+        let age = mail_core::units::duration(text).ok_or(EXPECTED)?;
         u64::try_from(age.as_millis()).ok().and_then(|age| now.checked_sub(age))
     };
     millis.ok_or_else(|| "the time is before 1970".to_owned())
@@ -59,8 +59,8 @@ pub fn period(seconds: u64) -> String {
 
 /// Warns if the value of `flag` is shorter than `least` seconds, and so probably has the wrong unit.
 pub fn warn_if_short(flag: &str, seconds: Option<u64>, least: u64) {
-    if let Some(warning) = seconds.and_then(|seconds| mail::units::plausible::short_time(flag, seconds, least)) {
-        super::address::warn(&warning);
+    if let Some(warning) = seconds.and_then(|seconds| mail_core::units::plausible::short_time(flag, seconds, least)) {
+        super::people::address::warn(&warning);
     }
 }
 
@@ -68,7 +68,9 @@ pub fn warn_if_short(flag: &str, seconds: Option<u64>, least: u64) {
 pub fn parse_validity(text: &str) -> Result<u64, String> {
     let expected =
         || format!("expected a duration from 1m to {}d, such as 30m, 1h or 2d", TOKEN_VALID_SECONDS_MAX / 86_400);
-    mail::units::seconds(text).filter(|seconds| (60..=TOKEN_VALID_SECONDS_MAX).contains(seconds)).ok_or_else(expected)
+    mail_core::units::seconds(text)
+        .filter(|seconds| (60..=TOKEN_VALID_SECONDS_MAX).contains(seconds))
+        .ok_or_else(expected)
 }
 
 #[cfg(test)]

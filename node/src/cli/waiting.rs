@@ -1,10 +1,10 @@
 //! `--wait`: asks the node again and again how far something is, and prints each step on standard error.
 
 use super::exit::{Exit, Failure};
-use mail::health::fault_tolerance::{causes, health};
-use mail::health::zones::{drained_warning, stop_warning};
-use mail::units::count;
 use mail_api::admin::{ErrorKind, command};
+use mail_core::health::fault_tolerance::{causes, health};
+use mail_core::health::zones::{drained_warning, stop_warning};
+use mail_core::units::count;
 use node_server::admin::{Client, ClientError, NodeItem, RemovedAccount};
 use node_server::limits::CLI_WAIT_INTERVAL;
 

@@ -5,12 +5,14 @@
 pub mod address;
 pub mod amount;
 pub mod casemap;
+pub mod concealment;
 pub mod http_request;
 pub mod input;
 pub mod limits;
 pub mod mbox;
 pub mod mime;
 pub mod passkey;
+pub mod retention;
 pub mod sasl;
 pub mod script_name;
 pub mod store;

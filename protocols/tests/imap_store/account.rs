@@ -1,13 +1,14 @@
 //! The mailboxes of one account in memory: answers every request of the machine. Keeps the contract of
-//! `protocols::imap::store` to the letter, so that it can stand for a real store.
+//! `protocols_imap::store` to the letter, so that it can stand for a real store.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use protocols::imap::fetch::{SectionContent, section_content};
-use protocols::imap::store::{
+use protocols_base::store::StoreError;
+use protocols_imap::fetch::{SectionContent, section_content};
+use protocols_imap::store::{
     Absent, AccountChanges, AclAction, Copied, FlagNames, Flags, FolderId, Limited, MailboxInfo, Metadata, ModSeq,
-    PartFolder, PartSource, Quotas, Reply, Request, Rights, Selected, SpecialUse, StoreError, StoreMode, Uid, UidSet,
+    PartFolder, PartSource, Quotas, Reply, Request, Rights, Selected, SpecialUse, StoreMode, Uid, UidSet,
 };
 
 use super::folder::{Arrival, Folder, Message};
@@ -168,7 +169,7 @@ impl Account {
                 }
                 let metadata = self.metadata.entry(mailbox).or_default();
                 if metadata.len() + entries.len() > 10 {
-                    return Err(protocols::Limit::new(10, "metadata entries of a mailbox").into());
+                    return Err(protocols_base::store::Limit::new(10, "metadata entries of a mailbox").into());
                 }
                 for (name, value) in entries {
                     match value {

@@ -7,13 +7,14 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use bytes::BytesMut;
-use protocols::imap::fetch::{self, FetchPlan, MessageFacts, RenderError, Sink};
-use protocols::imap::order::{Collector, OrderPlan};
-use protocols::imap::search::{self, SearchPlan};
-use protocols::imap::store::{Fetched, FlagNames, FolderId, Metadata, Reply, Request, StoreError};
-use protocols::imap::{Config, Output, Session};
-use protocols::mime::OrderKeys;
-use protocols::sasl::Material;
+use protocols_base::mime::OrderKeys;
+use protocols_base::sasl::Material;
+use protocols_base::store::StoreError;
+use protocols_imap::fetch::{self, FetchPlan, MessageFacts, RenderError, Sink};
+use protocols_imap::order::{Collector, OrderPlan};
+use protocols_imap::search::{self, SearchPlan};
+use protocols_imap::store::{Fetched, FlagNames, FolderId, Metadata, Reply, Request};
+use protocols_imap::{Config, Output, Session};
 
 use super::account::{Account, Draft};
 use super::folder::Message;

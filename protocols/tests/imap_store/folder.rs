@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
-use protocols::imap::store::{
-    Changes, FlagNames, Flags, FolderId, MailboxStatus, MessageState, ModSeq, Reply, SpecialUse, StoreError, StoreMode,
-    Stored, Uid, UidSet,
+use protocols_base::mime::{Digest, Scanner};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{
+    Changes, FlagNames, Flags, FolderId, MailboxStatus, MessageState, ModSeq, Reply, SpecialUse, StoreMode, Stored,
+    Uid, UidSet,
 };
-use protocols::mime::{Digest, Scanner};
 
 /// One message in one folder.
 #[derive(Clone)]
@@ -75,7 +76,9 @@ impl Folder {
                 Some(index) => index,
                 None if !create => continue,
                 None if self.keywords.len() >= KEYWORDS_PER_FOLDER_MAX => {
-                    return Err(protocols::Limit::new(KEYWORDS_PER_FOLDER_MAX, "keywords in a mailbox").into());
+                    return Err(
+                        protocols_base::store::Limit::new(KEYWORDS_PER_FOLDER_MAX, "keywords in a mailbox").into()
+                    );
                 }
                 None => {
                     Arc::make_mut(&mut self.keywords).push(name.clone());

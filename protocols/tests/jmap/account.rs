@@ -11,14 +11,14 @@ use model::{
     AccountId, BodyHash, BodyRef, Command, Entry, Flags, FolderId, GroupId, OperationId, Read, ReadError, Refusal,
     Reply, UidSet,
 };
-use protocols::imap::store::StoreError;
-use protocols::jmap::blob;
-use protocols::jmap::compose::{Composer, Composition, Piece};
-use protocols::jmap::ids::BlobId;
-use protocols::jmap::{
+use protocols_base::mime::{Digest, ReadAt, Relations, Scanner};
+use protocols_base::store::StoreError;
+use protocols_jmap::blob;
+use protocols_jmap::compose::{Composer, Composition, Piece};
+use protocols_jmap::ids::BlobId;
+use protocols_jmap::{
     Done, EmailIndex, Exchange, Outcome, Outgoing, Owner, Prepared, Refused, Request, Store, Want, Work,
 };
-use protocols::mime::{Digest, ReadAt, Relations, Scanner};
 use serde_json::{Value, json};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -294,8 +294,8 @@ impl Store for Account {
         u64::MAX
     }
 
-    fn retention_defaults(&self) -> protocols::jmap::retention::Defaults {
-        use protocols::jmap::retention::{Defaults, Selector};
+    fn retention_defaults(&self) -> protocols_base::retention::Defaults {
+        use protocols_base::retention::{Defaults, Selector};
         let folders = vec![(Selector::Role(model::mailbox::row::SpecialUse::Trash), 7 * 86_400)];
         Defaults { is_supported: true, folders, junk_seconds: None }
     }

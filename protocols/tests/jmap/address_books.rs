@@ -6,7 +6,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::dav::{self, MemberChange};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object};
-use protocols::jmap::contacts::id_of;
+use protocols_jmap::contacts::id_of;
 use serde_json::{Value, json};
 
 fn set(account: &mut Account, arguments: Value) -> Value {

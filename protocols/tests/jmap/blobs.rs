@@ -1,7 +1,7 @@
 //! The Blob extension (RFC 9404).
 
 use super::account::Account;
-use protocols::jmap::ids;
+use protocols_jmap::ids;
 use serde_json::{Value, json};
 
 const FOX: &str = "The quick brown fox jumped over the lazy dog.";

@@ -8,8 +8,8 @@ use model::mailbox::dav::{self, Resource, ResourceAction, ResourceChange, Stored
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::{ReadError, Refusal, Reply};
-use protocols::ical::content::Component;
-use protocols::jmap::contacts::{id_of, mirror};
+use protocols_ical::content::Component;
+use protocols_jmap::contacts::{id_of, mirror};
 use serde_json::{Value, json};
 
 /// A company on iOS.

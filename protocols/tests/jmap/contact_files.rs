@@ -1,8 +1,8 @@
 //! Contacts in old character sets, joined files and tables.
 
 use proptest::prelude::*;
-use protocols::text::western;
-use protocols::vcard::{self, Entry, Remarks, Unreadable};
+use protocols_base::text::western;
+use protocols_jmap::vcard::{self, Entry, Remarks, Unreadable};
 use serde_json::{Value, json};
 
 const GOOGLE: &str = "First Name,Last Name,Organization Name,Birthday,Notes,Labels,E-mail 1 - Label,E-mail 1 - Value,\

@@ -241,7 +241,7 @@ proptest! {
         let mut client = Client { state, cards: BTreeMap::new() };
         for action in actions {
             account.now += 1_000;
-            let id = |card: u8| protocols::jmap::contacts::id_of(&card.to_string());
+            let id = |card: u8| protocols_jmap::contacts::id_of(&card.to_string());
             match action {
                 Action::Create(card) => drop(set(&mut account, json!({ "create": { "k": { "uid": card.to_string() } } }))),
                 Action::Update(card) => drop(set(&mut account, json!({ "update": { id(card): { "language": "de" } } }))),

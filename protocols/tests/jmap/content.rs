@@ -3,10 +3,10 @@
 use super::account::Account;
 use proptest::prelude::*;
 use proptest::sample::Index;
-use protocols::limits::parts::TNEF_FILES_MAX;
-use protocols::mime::read_range;
-use protocols::mime::seven_bit::ContentEncoder;
-use protocols::unpack::{Reader, View, unpack};
+use protocols_base::mime::read_range;
+use protocols_base::mime::seven_bit::ContentEncoder;
+use protocols_jmap::limits::parts::TNEF_FILES_MAX;
+use protocols_jmap::unpack::{Reader, View, unpack};
 use serde_json::{Value, json};
 
 const TNEF: &[u8] = include_bytes!("../../../fuzz/corpus/unpack/tnef");

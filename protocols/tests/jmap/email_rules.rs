@@ -5,7 +5,7 @@ use model::Flags;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use protocols::limits::jmap::SUBMISSIONS_KEPT_MAX;
+use protocols_jmap::limits::jmap::SUBMISSIONS_KEPT_MAX;
 use serde_json::{Value, json};
 
 const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR";

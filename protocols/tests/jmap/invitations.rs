@@ -1,7 +1,7 @@
 //! The Email property `invitation`, with time zones as Outlook and others write them.
 
 use super::content::{sample, unpacked};
-use protocols::invitation;
+use protocols_jmap::invitation;
 use serde_json::{Value, json};
 
 /// An event in a calendar that defines the zone "(UTC+01:00) Bern, Wien".

@@ -4,7 +4,7 @@ use super::account::Account;
 use super::odd_calls::carry_out;
 use model::Flags;
 use proptest::prelude::*;
-use protocols::jmap::{Request, RequestError};
+use protocols_jmap::{Request, RequestError};
 use serde_json::{Value, json};
 
 fn account() -> Account {

@@ -2,8 +2,8 @@
 
 use super::account::Account;
 use model::AccountId;
-use protocols::jmap::push_subscription::{PushSubscription, subscriptions};
-use protocols::limits::jmap::{PUSH_LIFETIME_MS, PUSH_SUBSCRIPTIONS_MAX};
+use protocols_jmap::limits::jmap::{PUSH_LIFETIME_MS, PUSH_SUBSCRIPTIONS_MAX};
+use protocols_jmap::push_subscription::{PushSubscription, subscriptions};
 use serde_json::{Value, json};
 
 /// The keys of the example in RFC 8291 section 5.

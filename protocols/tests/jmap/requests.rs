@@ -1,7 +1,7 @@
 //! Requests as a whole: order of calls, references, unknown methods, accounts of others.
 
 use super::account::Account;
-use protocols::jmap::{Exchange, Request, Want};
+use protocols_jmap::{Exchange, Request, Want};
 use serde_json::json;
 
 #[test]

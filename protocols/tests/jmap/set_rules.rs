@@ -3,8 +3,8 @@
 use super::account::{ANN, Account};
 use model::mailbox::MailboxCommand;
 use model::{Flags, UidSet};
-use protocols::jmap::RequestError;
-use protocols::limits::jmap::MESSAGES_IN_SET_MAX;
+use protocols_jmap::RequestError;
+use protocols_jmap::limits::jmap::MESSAGES_IN_SET_MAX;
 use serde_json::{Map, Value, json};
 
 #[test]

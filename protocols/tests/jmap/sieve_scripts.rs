@@ -4,7 +4,7 @@ use super::account::{ANN, Account};
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use protocols::jmap::{SieveFailure, text_id};
+use protocols_jmap::{SieveFailure, text_id};
 use serde_json::{Value, json};
 
 fn set(account: &mut Account, arguments: Value) -> Value {

@@ -4,9 +4,9 @@ use super::account::Account;
 use super::card_mirror::{catch_up, edit, photo, put, with_dav};
 use model::{AccountId, ReadError};
 use proptest::prelude::*;
-use protocols::jmap::contacts::export::{self, Part};
-use protocols::jmap::contacts::import::{Failure, Import, Report, put_into};
-use protocols::vcard;
+use protocols_jmap::contacts::export::{self, Part};
+use protocols_jmap::contacts::import::{Failure, Import, Report, put_into};
+use protocols_jmap::vcard;
 use serde_json::{Value, json};
 
 /// Contacts of macOS and iOS: groups with labels, a picture, a birthday without year.
@@ -203,7 +203,7 @@ fn a_card_that_a_client_has_moved_to_another_book_is_known() {
     for book in ["contacts", "work"] {
         put(&mut account, book, "m.vcf", text);
     }
-    account.call("ContactCard/set", json!({ "destroy": [protocols::jmap::contacts::id_of("m")] })).unwrap();
+    account.call("ContactCard/set", json!({ "destroy": [protocols_jmap::contacts::id_of("m")] })).unwrap();
     assert_eq!(import(&mut account, text).known, 1);
 }
 

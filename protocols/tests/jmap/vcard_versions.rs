@@ -2,7 +2,7 @@
 
 use super::card_mirror::{DAVX5, GROUP};
 use super::vcard::{APPLE, THUNDERBIRD};
-use protocols::vcard::version::convert;
+use protocols_jmap::vcard::version::convert;
 
 fn converted(text: &str, is_version_4: bool) -> String {
     String::from_utf8(convert(text.as_bytes(), is_version_4).unwrap()).unwrap()

@@ -3,11 +3,11 @@
 use super::client_driver::{self, ClientDriver};
 use super::driver::{self, Driver};
 use proptest::prelude::*;
-use protocols::address::Address;
-use protocols::sasl::Password;
-use protocols::smtp::client::{CloseReason, Config, Credentials, Message, Outcome, Stage, TlsPolicy};
-use protocols::smtp::server::{Service, Tls};
-use protocols::smtp::{Body, Mail, Notify, OriginalRecipient, Recipient, Return};
+use protocols_base::address::Address;
+use protocols_base::sasl::Password;
+use protocols_smtp::client::{CloseReason, Config, Credentials, Message, Outcome, Stage, TlsPolicy};
+use protocols_smtp::server::{Service, Tls};
+use protocols_smtp::{Body, Mail, Notify, OriginalRecipient, Recipient, Return};
 
 fn recipient(address: &str) -> Recipient {
     Recipient::new(Address::parse(address).unwrap())
@@ -304,7 +304,7 @@ fn what_a_host_says_in_the_plain_behind_starttls_is_dropped() {
 
 #[test]
 fn a_message_that_cannot_be_read_is_never_ended() {
-    use protocols::smtp::client::{Client, Event};
+    use protocols_smtp::client::{Client, Event};
     let mut client = Client::new(client_driver::config(TlsPolicy::Never));
     let mut results = None;
     for turn in ["220 x\r\n", "250 x\r\n", "250 ok\r\n", "250 ok\r\n", "354 go\r\n"] {

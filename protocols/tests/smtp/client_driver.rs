@@ -1,6 +1,6 @@
 //! A driver of the client machine for tests: sends given messages one after the other, then quits, and notes results.
 
-use protocols::smtp::client::{Client, CloseReason, Config, Event, Message, Outcome, TlsPolicy};
+use protocols_smtp::client::{Client, CloseReason, Config, Event, Message, Outcome, TlsPolicy};
 use std::collections::VecDeque;
 
 /// A connection with everything it said and learned.

@@ -1,7 +1,7 @@
 //! Replays the committed seeds of the fuzz target `smtp_session` and checks on each what the properties demand.
 
 use super::properties::run;
-use protocols::smtp::server::Service;
+use protocols_smtp::server::Service;
 use std::path::Path;
 
 #[test]

@@ -3,12 +3,12 @@
 //! Accounts: `ann` with password `secret`. Senders: `spam@…` is refused. Recipients: `unknown@…` 550, `later@…` 451,
 //! `closing@…` 421. Messages: a recipient `full@…` gets 452 at the end; a sender `noroom@…` is refused at the beginning.
 
-use protocols::address::Address;
-use protocols::sasl::{Password, ScramKeys};
-use protocols::smtp::server::{
+use protocols_base::address::Address;
+use protocols_base::sasl::{Password, ScramKeys};
+use protocols_smtp::server::{
     AuthMaterial, Config, Denial, Event, Fact, PasswordVerdict, Refusal, ScramVerdict, Server, Service, Tls, Verdict,
 };
-use protocols::smtp::{EnhancedCode, Envelope, Reply, TlsInfo};
+use protocols_smtp::{EnhancedCode, Envelope, Reply, TlsInfo};
 
 /// A session with everything it said and did.
 pub struct Driver {
@@ -151,7 +151,7 @@ impl Driver {
             }
             Event::DataStart(envelope) => self.start(*envelope),
             Event::DataChunk(bytes) => {
-                assert!(!bytes.is_empty() && bytes.len() <= protocols::limits::smtp::DATA_CHUNK_BYTES_MAX);
+                assert!(!bytes.is_empty() && bytes.len() <= protocols_smtp::limits::smtp::DATA_CHUNK_BYTES_MAX);
                 self.message.extend_from_slice(&bytes);
             }
             Event::HeaderEnd(facts) => {

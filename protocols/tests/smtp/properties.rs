@@ -2,8 +2,8 @@
 
 use super::driver::{Driver, config};
 use proptest::prelude::*;
-use protocols::limits::smtp::SKIPPED_LINE_BYTES_MAX;
-use protocols::smtp::server::{Service, Tls};
+use protocols_smtp::limits::smtp::SKIPPED_LINE_BYTES_MAX;
+use protocols_smtp::server::{Service, Tls};
 
 /// What a session must not change with the cutting of its input.
 #[derive(Debug, PartialEq, Eq)]
@@ -103,7 +103,7 @@ proptest! {
 
 #[test]
 fn recipients_over_the_bound_get_452_and_the_message_goes_to_the_rest() {
-    let maximum = protocols::limits::smtp::RECIPIENTS_MAX;
+    let maximum = protocols_smtp::limits::smtp::RECIPIENTS_MAX;
     let mut input = b"EHLO a\r\nMAIL FROM:<a@b.org>\r\n".to_vec();
     input.extend(b"RCPT TO:<b@c.org>\r\n".repeat(maximum + 2));
     input.extend(b"DATA\r\n.\r\nQUIT\r\n");
@@ -121,7 +121,7 @@ fn a_header_section_over_its_bound_is_refused() {
     let mut driver = Driver::new(config);
     driver.feed(b"HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<b@c.org>\r\nDATA\r\n", usize::MAX);
     let line = [b"X: ".to_vec(), vec![b'y'; 900], b"\r\n".to_vec()].concat();
-    let lines = protocols::limits::smtp::HEADER_BYTES_MAX as usize / line.len() + 1;
+    let lines = protocols_smtp::limits::smtp::HEADER_BYTES_MAX as usize / line.len() + 1;
     driver.feed(&line.repeat(lines), 4096);
     driver.feed(b"\r\n.\r\n", 4096);
     assert_eq!(
@@ -163,7 +163,7 @@ fn a_command_line_without_end_closes_the_connection_however_it_is_cut() {
 
 #[test]
 fn the_machine_stops_reading_while_an_answer_is_awaited() {
-    use protocols::smtp::server::{Event, Server, Verdict};
+    use protocols_smtp::server::{Event, Server, Verdict};
     let mut server = Server::new(config(Service::Mx, Tls::Absent));
     server.handle_input(b"HELO a\r\nMAIL FROM:<>\r\n");
     let mut asked = false;
@@ -178,14 +178,14 @@ fn the_machine_stops_reading_while_an_answer_is_awaited() {
             count => taken += count,
         }
     }
-    assert!(taken <= protocols::limits::lines::INPUT_BYTES_MAX);
+    assert!(taken <= protocols_base::limits::lines::INPUT_BYTES_MAX);
     server.answer_mail(Verdict::Accept).unwrap();
     assert!(server.answer_mail(Verdict::Accept).is_err());
 }
 
 #[test]
 fn commands_that_move_no_mail_end_the_session_at_their_bound() {
-    let idle = protocols::limits::smtp::IDLE_COMMANDS_MAX as usize;
+    let idle = protocols_smtp::limits::smtp::IDLE_COMMANDS_MAX as usize;
     let start = "HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<b@c.org>\r\n";
     for line in ["NOOP\r\n", "BDAT 0\r\n", "MAIL FROM:<spam@b.org>\r\n", "RSET\r\n"] {
         let start = if line.starts_with("BDAT") { start } else { "HELO a\r\n" };
@@ -201,7 +201,7 @@ fn commands_that_move_no_mail_end_the_session_at_their_bound() {
 
 /// The writes of a session, one string each, with the decisions asked for between them.
 fn writes(input: &[u8]) -> Vec<String> {
-    use protocols::smtp::server::{Event, Server, Verdict};
+    use protocols_smtp::server::{Event, Server, Verdict};
     let mut server = Server::new(config(Service::Mx, Tls::Absent));
     let mut seen = Vec::new();
     server.handle_input(input);
@@ -232,7 +232,7 @@ fn data_far_over_the_size_ends_the_session() {
     let mut driver = Driver::new(config(Service::Mx, Tls::Absent));
     driver.feed(b"HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<b@c.org>\r\nDATA\r\n\r\n", usize::MAX);
     let block = b"0123456789012345678901234567890123456789\r\n".repeat(25_000);
-    let blocks = protocols::limits::smtp::DISCARD_BYTES_MAX as usize / block.len() + 2;
+    let blocks = protocols_smtp::limits::smtp::DISCARD_BYTES_MAX as usize / block.len() + 2;
     for _ in 0..blocks {
         driver.feed(&block, usize::MAX);
     }

@@ -1,7 +1,7 @@
 //! The machine reports each refusal once, with its envelope, however the input is cut.
 
 use super::driver::{Driver, config};
-use protocols::smtp::server::{Refusal, Server, Service, Tls};
+use protocols_smtp::server::{Refusal, Server, Service, Tls};
 
 const ENVELOPE: &str = "MAIL FROM:<a@b.org>\nRCPT TO:<full@c.org>\nRCPT TO:<d@c.org>\n";
 const LEAVES: fn(&mut Server) = Server::handle_end_of_input;

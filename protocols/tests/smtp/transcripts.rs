@@ -6,7 +6,7 @@
 //! `C*N:` the line N times; `#` a comment.
 
 use super::driver::{Driver, config, tls_info};
-use protocols::smtp::server::{Config, Service, Tls};
+use protocols_smtp::server::{Config, Service, Tls};
 use std::path::Path;
 
 /// What is said and expected between two changes of the speaker.

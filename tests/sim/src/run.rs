@@ -23,7 +23,7 @@ use crate::world::handover::MEMBER;
 use crate::world::zones::LAYOUTS;
 use cluster::Join;
 use cluster::runtime::{Instant, sleep, spawn};
-use mail::accounts::Account;
+use mail_core::accounts::Account;
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
 use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};

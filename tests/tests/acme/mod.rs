@@ -138,5 +138,5 @@ fn connect(
 
 /// Identifies the key of a certificate.
 fn tlsa(certificate: &[u8]) -> String {
-    protocols::tlsa::Tlsa::of_key(certificate).unwrap().to_string()
+    protocols_auth::tlsa::Tlsa::of_key(certificate).unwrap().to_string()
 }

@@ -4,7 +4,7 @@ use super::jmap::{ask, curl, parse};
 use super::world::{PASSWORD, USER, World};
 use clients::imap::Imap;
 use clients::smtp::Smtp;
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs;

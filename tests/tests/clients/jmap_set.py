@@ -13,7 +13,7 @@ from pathlib import Path
 
 PLACE = json.loads(sys.argv[1])
 TLS = ssl.create_default_context(cafile=PLACE["certificate"])
-METHODS = Path(__file__).parents[3] / "protocols/jmap/src/jmap/exchange.rs"
+METHODS = Path(__file__).parents[3] / "protocols/jmap/src/exchange.rs"
 ANN, BOB = PLACE["user"], "bob@example.org"
 socket.setdefaulttimeout(50)
 

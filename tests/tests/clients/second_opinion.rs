@@ -1,7 +1,7 @@
 //! Our decoding of real mail against that of mail-parser. White space is compared as the gaps between words.
 
 use mail_parser::MessageParser;
-use protocols::mime::{Address, Digest, Scanner, decode_text, part_text};
+use protocols_base::mime::{Address, Digest, Scanner, decode_text, part_text};
 use tests::real_mail::real_mail;
 
 fn digest(message: &[u8]) -> Digest {

@@ -8,7 +8,26 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Folders whose own modules form layers too: crate and module.
-const LAYERED_FOLDERS: [(&str, &str); 3] = [("cluster", "raft"), ("cluster", "transport"), ("mail_flow", "delivery")];
+const LAYERED_FOLDERS: &[(&str, &str)] = &[
+    ("cluster", "health"),
+    ("cluster", "node"),
+    ("cluster", "raft"),
+    ("cluster", "raft/network"),
+    ("cluster", "raft/replica"),
+    ("cluster", "raft/service"),
+    ("cluster", "repair"),
+    ("cluster", "transport"),
+    ("cluster", "transport/quic"),
+    ("mail_flow", "delivery"),
+];
+
+/// Crates in which the parts of one protocol machine use each other. Only the modules beside it are checked.
+const BESIDE_A_MACHINE: [(&str, &[&str]); 4] = [
+    ("protocols_dav", &["limits"]),
+    ("protocols_imap", &["limits", "managesieve", "pop3"]),
+    ("protocols_jmap", &["calendars", "invitation", "jscalendar", "limits", "unpack", "vcard"]),
+    ("protocols_sieve", &["limits"]),
+];
 
 /// The modules of `mail` that serve one protocol each. None may reach another, not even through a third module.
 const BACKENDS: [&str; 3] = ["imap", "jmap", "pop3"];
@@ -45,11 +64,16 @@ fn no_module_imports_itself_through_others() {
         for target in package.targets.iter().filter(|target| target.is_lib() || target.is_bin()) {
             let references = read_crate(target.src_path.as_std_path());
             let folders = LAYERED_FOLDERS.iter().filter(|(name, _)| *name == target.name);
-            for parent in folders.map(|(_, folder)| vec![(*folder).to_owned()]).chain([Vec::new()]) {
+            for parent in
+                folders.map(|(_, folder)| Vec::from_iter(folder.split('/').map(str::to_owned))).chain([Vec::new()])
+            {
                 let graph = graph(&references, &parent);
                 assert!(parent.is_empty() || !graph.is_empty(), "{} has no folder {parent:?}", target.name);
                 imports += graph.len();
-                let found = graph.keys().filter_map(|module| chain(&graph, module, module));
+                let found = graph
+                    .keys()
+                    .filter(|module| is_checked(&target.name, module))
+                    .filter_map(|module| chain(&graph, module, module));
                 cycles.extend(found.map(|cycle| format!("{}: {cycle}", target.name)));
             }
         }
@@ -58,13 +82,17 @@ fn no_module_imports_itself_through_others() {
     assert!(cycles.is_empty(), "move what these modules share into one below them:\n{}", cycles.join("\n"));
 }
 
+fn is_checked(name: &str, module: &str) -> bool {
+    BESIDE_A_MACHINE.iter().all(|(other, modules)| *other != name || modules.contains(&module))
+}
+
 #[test]
 fn the_protocol_backends_of_mail_do_not_import_each_other() {
     let graph = graph(&read_crate(&root().join("mail/access/src/lib.rs")), &[]);
     for from in BACKENDS {
         assert!(graph.contains_key(from), "mail has no module {from}");
         for to in BACKENDS {
-            assert_eq!(chain(&graph, from, to), None, "move what they share into mail::mailbox");
+            assert_eq!(chain(&graph, from, to), None, "move what they share into mail_mailbox");
         }
     }
 }

@@ -35,7 +35,7 @@ fn files(root: &Path, module: &str) -> Vec<PathBuf> {
     let mut parts = module.split("::").filter(|part| *part != "limits");
     let folder = root.join(parts.next().unwrap());
     let within = format!("{}.rs", ["src/limits"].into_iter().chain(parts).collect::<Vec<_>>().join("/"));
-    // `protocols` and `mail` re-export the limits of the crates below them, several of which may have this module.
+    // The crates of `mail` re-export the limits of those below them, several of which may have this module.
     let below = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path().join(&within));
     [folder.join(&within)].into_iter().chain(below).collect()
 }

@@ -212,7 +212,7 @@ def table(user):
 
 
 def methods():
-    known = set(re.findall(r'"(\w+/\w+)" =>', (SOURCE / "protocols/jmap/src/jmap/exchange.rs").read_text()))
+    known = set(re.findall(r'"(\w+/\w+)" =>', (SOURCE / "protocols/jmap/src/exchange.rs").read_text()))
     assert "Identity/get" in known
     for user in GUESTS:
         left = known - {"Core/echo", "PushSubscription/get", "PushSubscription/set"}

@@ -15,7 +15,7 @@ pub use lineage::Lineage;
 pub use registry::Histories;
 pub use testimony::{Electorate, Inquiry, Testimonies};
 
-use crate::history::Fence;
+use crate::health::history::Fence;
 use crate::limits::READ_BYTES_MAX;
 use crate::raft::codec;
 use crate::raft::types::{LogId, Vote};

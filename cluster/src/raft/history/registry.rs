@@ -2,7 +2,7 @@
 
 use super::History;
 use super::testimony::{Inquiry, Testimonies};
-use crate::history::{HistoryReport, Incident, IncidentKind};
+use crate::health::history::{HistoryReport, Incident, IncidentKind};
 use crate::limits::INCIDENT_WINDOW;
 use model::{GroupId, NodeId, UnixMillis};
 use parking_lot::Mutex;

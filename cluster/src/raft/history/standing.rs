@@ -2,7 +2,7 @@
 
 use super::lineage::Lineage;
 use super::testimony::{Electorate, Mark, Testimony};
-use crate::history::{Fence, IncidentKind};
+use crate::health::history::{Fence, IncidentKind};
 use crate::raft::types::{LeaderId, LogId};
 use faults::Fault;
 use model::NodeId;

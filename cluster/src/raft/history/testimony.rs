@@ -1,7 +1,7 @@
 //! What the replicas of a group send each other about their history, in calls of `Service::History`.
 
 use super::lineage::Lineage;
-use crate::quorum::is_majority;
+use crate::health::quorum::is_majority;
 use crate::raft::types::{LeaderId, LogId};
 use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use super::lineage::{Fork, Lineage};
 use super::standing::{Record, Standing};
 use super::testimony::Electorate;
-use crate::history::Fence;
+use crate::health::history::Fence;
 use crate::raft::types::{LeaderId, LogEntry, LogId, Proposal};
 use model::{Command, Entry, NodeId, OperationId};
 use openraft::entry::RaftEntry;
@@ -201,7 +201,7 @@ fn of_two_quorums_the_later_voters_prevail() {
 #[test]
 fn old_data_waits_for_all_nodes_in_place_of_a_voter_without_a_replica() {
     let mut a = replica(A, "1a");
-    a.raise_fence(crate::history::IncidentKind::OldData);
+    a.raise_fence(crate::health::history::IncidentKind::OldData);
     consult(&mut a, &replica(B, "1a"));
     a.nodes = Some([B, C, D].into());
     assert_eq!(a.fence(), Some(Fence::OldData { waits_for: [C].into() }));
@@ -217,7 +217,7 @@ fn old_data_waits_for_all_nodes_in_place_of_a_voter_without_a_replica() {
 #[test]
 fn a_fence_that_is_raised_while_the_last_one_is_being_lifted_stays() {
     let mut a = replica(A, "1a");
-    a.raise_fence(crate::history::IncidentKind::OldData);
+    a.raise_fence(crate::health::history::IncidentKind::OldData);
     consult(&mut a, &replica(B, "1a"));
     consult(&mut a, &replica(C, "1a"));
     a.recover(Some(1));

@@ -1,15 +1,15 @@
 //! The harness for tests of replicas on several nodes: nodes of one process, each with its own store and transport.
 
-use crate::authority::Authority;
 use crate::files::Files;
 use crate::raft::context::{Origin, ReplicaContext, SharedContext};
-use crate::raft::membership::Leadership;
-use crate::raft::message::ReplicaAddress;
+use crate::raft::network::message::ReplicaAddress;
 use crate::raft::replica::Replica;
+use crate::raft::replica::membership::Leadership;
 use crate::raft::service::{RaftService, Replicas};
 use crate::raft::types::{Member, Proposal};
 use crate::runtime::Instant;
 use crate::testing;
+use crate::transport::authority::Authority;
 use crate::transport::{Duplex, Handler, Peer, Service, Transport, TransportOptions};
 use bytes::Bytes;
 use futures::future::BoxFuture;

@@ -418,7 +418,7 @@ async fn a_renewed_certificate_is_shown_and_accepted_whatever_its_dates() {
         one.knows(&[&two]);
         assert!(one.call(&two, Service::Vote, b"").await.is_ok());
         let connection = one.transport.quic().connection(two.transport.node, Lane::Control, later()).await.unwrap();
-        assert_eq!(dial::peer_certificate(&connection), Some(two.authority.node_certificate()));
+        assert_eq!(crate::transport::quic::dial::peer_certificate(&connection), Some(two.authority.node_certificate()));
     }
 }
 
@@ -430,7 +430,11 @@ async fn first_packets(authority: &Arc<Authority>, count: usize) -> Vec<Vec<u8>>
         // Its own socket: what the client sends when it closes is no first packet.
         let silent = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let client = Endpoint::client(SocketAddr::from(([127, 0, 0, 1], 0))).unwrap();
-        let config = settings::for_path(settings::client(authority).unwrap(), Lane::Control, DATAGRAM_BYTES_MAX);
+        let config = crate::transport::quic::settings::for_path(
+            crate::transport::quic::settings::client(authority).unwrap(),
+            Lane::Control,
+            DATAGRAM_BYTES_MAX,
+        );
         let _dialing = client.connect_with(config, silent.local_addr().unwrap(), "node-2.mailnode.internal").unwrap();
         let length = silent.recv(&mut buffer).await.unwrap();
         packets.push(buffer[..length].to_vec());

@@ -9,11 +9,11 @@ use bytes::Bytes;
 use cluster::runtime::timeout;
 use futures::StreamExt;
 use mail_api::mail::Content;
-use mail_mailbox::mailbox::{Turn, Turns};
+use mail_mailbox::{Turn, Turns};
 use model::AccountId;
-use protocols::dav::{Error, Method, Name, Path, Request, Service};
-use protocols::limits::dav::XML_BYTES_MAX;
-use protocols::limits::ical::RESOURCE_BYTES_MAX;
+use protocols_dav::limits::dav::XML_BYTES_MAX;
+use protocols_dav::{Error, Method, Name, Path, Request, Service};
+use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 

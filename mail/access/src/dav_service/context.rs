@@ -7,9 +7,9 @@ use mail_core::directory::Directory;
 use mail_flow::dav::{self, account_at, colleagues, in_directory, is_colleague, person, refusal};
 use model::directory::row::AccountRow;
 use model::{AccountId, UnixMillis};
-use protocols::dav::read::principal_terms;
-pub(crate) use protocols::dav::sharing::access;
-use protocols::dav::{
+use protocols_dav::read::principal_terms;
+pub(crate) use protocols_dav::sharing::access;
+use protocols_dav::{
     Context, Depth, Error, Headers, Method, Path, Person, Request, Segment, Service, Store, User, collection, sharing,
 };
 use std::collections::{BTreeMap, BTreeSet};

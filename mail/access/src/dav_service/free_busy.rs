@@ -10,12 +10,12 @@ use mail_core::delegation::{Call, Target};
 use mail_core::directory::Directory;
 use mail_core::quota::read_directory;
 use mail_flow::dav::{account_at, in_directory, is_colleague, person, read_shard, refusal};
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::directory::tenants;
-use protocols::StoreError;
-use protocols::dav::schedule::{Availability, FreeBusyRequest, busy};
-use protocols::dav::{Context, Error, Person, Request, Response};
-use protocols::ical::time::Range;
+use protocols_base::store::StoreError;
+use protocols_dav::schedule::{Availability, FreeBusyRequest, busy};
+use protocols_dav::{Context, Error, Person, Request, Response};
+use protocols_ical::time::Range;
 use serde::{Deserialize, Serialize};
 
 /// When one attendee, the context's owner, is busy.

@@ -5,9 +5,9 @@ use crate::limits::dav::{IMPORT_REPORTED_MAX, IMPORT_VALUES_MAX};
 use cluster::runtime::blocking;
 use mail_core::accounts::Account;
 use mail_flow::dav;
-use protocols::dav::import::{Batch, Imported};
-use protocols::dav::{Error, Head, Method, Name, Path, Request, Response, Segment, Service, Store, collection};
-use protocols::ical::file::{self, Contents};
+use protocols_dav::import::{Batch, Imported};
+use protocols_dav::{Error, Head, Method, Name, Path, Request, Response, Segment, Service, Store, collection};
+use protocols_ical::file::{self, Contents};
 use serde::Serialize;
 
 #[derive(Default, Serialize)]

@@ -1,4 +1,4 @@
-//! The CalDAV and CardDAV backend behind `web`: logs users in, gathers what `protocols::dav` needs, and runs it by
+//! The CalDAV and CardDAV backend behind `web`: logs users in, gathers what `protocols_dav` needs, and runs it by
 //! `dav`. Reads go to a node that has the shard. Changes are planned and proposed here, where they can be retried (I8).
 
 mod admission;
@@ -21,8 +21,8 @@ use mail_core::accounts::Account;
 use mail_core::delegation::Kinds;
 use mail_flow::dav;
 use mail_flow::outbox::Outbox;
-use mail_mailbox::mailbox::Mailboxes;
-use protocols::dav::{Error, Method, Path, Request, Response, Segment, Service};
+use mail_mailbox::Mailboxes;
+use protocols_dav::{Error, Method, Path, Request, Response, Segment, Service};
 
 /// Answers requests whose user is known. [`DavServer`] adds logins and limits.
 #[derive(Clone)]

@@ -10,10 +10,10 @@ use mail_api::dav::DavResponse;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Answers, Out, Target, Work};
 use mail_flow::dav::{in_directory, person, read_shard, refusal};
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::AccountId;
-use protocols::StoreError;
-use protocols::dav::{self, Context, Cursor, Error, Head, Method, Part, Request};
+use protocols_base::store::StoreError;
+use protocols_dav::{Context, Cursor, Error, Head, Method, Part, Request};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::sync::Arc;
@@ -55,7 +55,7 @@ impl Work for ReadParts {
             let (asked, position) = (asked.clone(), cursor.take());
             let reading = read_shard(&mailboxes, target, move |shard| {
                 let (owner, context, request) = &*asked;
-                dav::read(&shard.store(owner), context, request, position.as_ref())
+                protocols_dav::read(&shard.store(owner), context, request, position.as_ref())
             });
             let answer = match reading.await {
                 // Another replica may do better.

@@ -13,11 +13,11 @@ use mail_flow::outbox::{Addressed, Draft, section_bytes};
 use mail_flow::recipients::Resolved;
 use model::limits::INLINE_BODY_BYTES_MAX;
 use model::{BodyHash, BodyRef, UnixMillis};
-use protocols::address::Address;
-use protocols::dav::{self, Context, Error, Plan};
-use protocols::jmap::Refused;
-use protocols::mime::{fields, read_range};
-use protocols::smtp::{Body, Mail, Recipient};
+use protocols_base::address::Address;
+use protocols_base::mime::{fields, read_range};
+use protocols_dav::{Context, Error, Plan};
+use protocols_jmap::Refused;
+use protocols_smtp::{Body, Mail, Recipient};
 use std::collections::BTreeSet;
 use std::future::ready;
 
@@ -130,11 +130,11 @@ impl DavBackend {
     async fn accept(
         &self,
         owner: &Account,
-        mail: dav::Mail,
+        mail: protocols_dav::Mail,
         now: UnixMillis,
         refused: &mut BTreeSet<String>,
     ) -> Result<Option<Accepted>, Error> {
-        let dav::Mail { from, to, message: text } = mail;
+        let protocols_dav::Mail { from, to, message: text } = mail;
         let mut refuse = |addresses: Vec<String>, reason: &str| {
             tracing::info!(
                 account = owner.address,

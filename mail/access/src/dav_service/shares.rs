@@ -7,11 +7,11 @@ use mail_core::accounts::Account;
 use mail_core::delegation::{Call, Query, Target};
 use mail_core::directory::Directory;
 use mail_flow::dav::{self, in_directory, person, read_shard, refusal};
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::sharing::DAV_HINTS;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::sharing::DAV_HINTS;
 use model::{AccountId, GroupId, Read, ReadError};
-use protocols::StoreError;
-use protocols::dav::{Collection, Context, Error, Listing, Person, Service, collection, sharing};
+use protocols_base::store::StoreError;
+use protocols_dav::{Collection, Context, Error, Listing, Person, Service, collection, sharing};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

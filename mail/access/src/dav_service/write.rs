@@ -15,9 +15,9 @@ use mail_flow::outbox::record_queued;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::ObjectAction;
 use model::mailbox::sharing::Grantee;
-use protocols::dav::context::profile;
-use protocols::dav::write::refile::{creates_event, foreign_destination};
-use protocols::dav::{self, Context, Error, Plan, Request, Response, Step, Store, sharing};
+use protocols_dav::context::profile;
+use protocols_dav::write::refile::{creates_event, foreign_destination};
+use protocols_dav::{Context, Error, Plan, Request, Response, Step, Store, sharing};
 use std::sync::Arc;
 
 /// A plan, and the result once it is committed; `None` if another plan must follow.
@@ -54,7 +54,7 @@ impl DavBackend {
             {
                 return Ok((mirroring, None));
             }
-            Ok(match dav::write(store, context, &request)? {
+            Ok(match protocols_dav::write(store, context, &request)? {
                 Step::Done(plan, response) => (plan, Some(response)),
                 Step::More(plan) => (plan, None),
             })

@@ -9,10 +9,11 @@ use super::sharing::merged;
 use crate::limits::WATCH_RETRY_WAIT;
 use cluster::runtime::{Instant, sleep_until};
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::metadata::SPECIAL_USE;
-use mail_mailbox::mailbox::{Listener, Mailboxes};
+use mail_mailbox::metadata::SPECIAL_USE;
+use mail_mailbox::{Listener, Mailboxes};
 use model::{FolderId, ModSeq};
-use protocols::imap::store::{AccountChanges, MailboxInfo, SpecialUse, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{AccountChanges, MailboxInfo, SpecialUse};
 use std::collections::BTreeMap;
 
 /// See the module.

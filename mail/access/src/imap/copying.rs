@@ -5,12 +5,13 @@ use super::reading;
 use super::reads::States;
 use crate::limits::COPY_TRIES_MAX;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::parts::{self, PartOf, Transfer};
+use mail_mailbox::Mailboxes;
+use mail_mailbox::parts::{self, PartOf, Transfer};
 use model::mailbox::MailboxCommand;
 use model::mailbox::copy_part::CopyPart;
 use model::{Reply, UidSet};
-use protocols::imap::store::{Absent, Copied, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{Absent, Copied};
 
 /// Copies or moves messages.
 ///

@@ -5,15 +5,16 @@
 use super::reading::{self, RowRead, Rows};
 use super::reads::States;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::append::Appends;
-use mail_mailbox::mailbox::parts::{self, PartOf};
+use mail_mailbox::Mailboxes;
+use mail_mailbox::append::Appends;
+use mail_mailbox::parts::{self, PartOf};
 use model::directory::quota::Usage;
 use model::mailbox::seen::seen;
 use model::mailbox::{MailboxCommand, StoreMode, muting, row, view};
 use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
-use protocols::imap::rights::permitted;
-use protocols::imap::store::{Absent, Copied, FlagNames, Rights, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::rights::permitted;
+use protocols_imap::store::{Absent, Copied, FlagNames, Rights};
 use serde::{Deserialize, Serialize};
 
 /// A message as it is copied.

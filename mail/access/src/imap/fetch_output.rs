@@ -3,9 +3,10 @@
 
 use crate::limits::{BODY_PIECE_BYTES, FETCH_SLICE_BYTES, FETCH_SLICE_BYTES_MAX};
 use cluster::BodyReader;
-use mail_mailbox::mailbox::source::MessageSource;
-use mail_mailbox::mailbox::{blocking_io, source};
-use protocols::imap::fetch::{Sink, replace_nul};
+use mail_mailbox::blocking_io;
+use mail_mailbox::reading::source;
+use mail_mailbox::reading::source::MessageSource;
+use protocols_imap::fetch::{Sink, replace_nul};
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;

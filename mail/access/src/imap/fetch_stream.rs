@@ -9,10 +9,10 @@ use super::fetch_output::Piece;
 use bytes::Bytes;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Out, Work};
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::FolderId;
-use protocols::imap::fetch::{FetchItems, FetchPlan, FetchTarget};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
+use protocols_imap::fetch::{FetchItems, FetchPlan, FetchTarget};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::io;
@@ -168,8 +168,8 @@ impl Cutter {
 mod tests {
     use super::*;
     use model::{AccountId, Flags, GroupId, codec};
-    use protocols::imap::fetch::Implied;
-    use protocols::imap::store::MessageState;
+    use protocols_imap::fetch::Implied;
+    use protocols_imap::store::MessageState;
 
     /// By UID; the second message has none.
     const RESPONSES: [&str; 4] = ["first response.", "", "third.", "the fourth response."];

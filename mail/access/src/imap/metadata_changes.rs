@@ -1,11 +1,11 @@
 //! Which entries clients have noted about the mailboxes of an account (RFC 5464), with hashes of their values, so that a later state
 //! says what changed. Pure.
 
-use mail_mailbox::mailbox::metadata::{ACCOUNT, decode};
+use mail_mailbox::metadata::{ACCOUNT, decode};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, FolderId, ModSeq, Read, ReadError};
-use protocols::limits::imap::{LIST_METADATA_AT_ONCE, NOTIFY_ENTRIES_MAX};
+use protocols_imap::limits::imap::{LIST_METADATA_AT_ONCE, NOTIFY_ENTRIES_MAX};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -76,11 +76,11 @@ fn hash(value: &[u8]) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::codec;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::{MailboxCommand, Rules};
-    use protocols::imap::store::Metadata;
+    use protocols_imap::store::Metadata;
 
     fn note(sample: &mut Sample, folder: u64, entries: &[(&str, &str)]) {
         let entries = entries.iter().map(|(name, value)| ((*name).to_owned(), value.as_bytes().to_vec()));

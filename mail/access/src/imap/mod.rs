@@ -1,4 +1,4 @@
-//! The IMAP backend: answers the requests of the protocol machine (`protocols::imap::store`) from [`mail_mailbox::mailbox`].
+//! The IMAP backend: answers the requests of the protocol machine (`protocols_imap::store`) from [`mail_mailbox`].
 //! Never imports `jmap` or `pop3`.
 
 mod account_watch;
@@ -28,7 +28,7 @@ pub use fetch_run::FetchRun;
 pub use session::{Identities, MailboxSession, News};
 
 use mail_core::delegation::Kinds;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 
 /// Serves the reads of IMAP sessions on other nodes.
 pub(crate) fn add_kinds(kinds: &mut Kinds, mailboxes: &Mailboxes) {

@@ -1,8 +1,8 @@
 //! A guest's own `\Seen`, as IMAP shows it.
 
 use crate::imap::views;
-use mail_mailbox::mailbox::sample::Sample;
-use mail_mailbox::mailbox::seen::{Guest, Planned, plan};
+use mail_mailbox::sample::Sample;
+use mail_mailbox::seen::{Guest, Planned, plan};
 use model::mailbox::object::{ObjectChange, ObjectChanges};
 use model::mailbox::seen::{id, kind};
 use model::mailbox::{MailboxCommand, StoreMode};

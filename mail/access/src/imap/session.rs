@@ -31,16 +31,17 @@ use futures::future::{BoxFuture, join};
 use mail_core::accounts::Account;
 use mail_core::delegation::{Call, Target};
 use mail_logins::auth::passwords::AuthError;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::directory::quota::Quota;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, ModSeq, ReadError};
-use protocols::imap::fetch::FetchPlan;
-use protocols::imap::order::OrderPlan;
-use protocols::imap::rights::permitted;
-use protocols::imap::search::SearchPlan;
-use protocols::imap::store::{Limited, PartFolder, Quotas, Reply, Request, Rights, SpecialUse, StoreError, StoreMode};
+use protocols_base::store::StoreError;
+use protocols_imap::fetch::FetchPlan;
+use protocols_imap::order::OrderPlan;
+use protocols_imap::rights::permitted;
+use protocols_imap::search::SearchPlan;
+use protocols_imap::store::{Limited, PartFolder, Quotas, Reply, Request, Rights, SpecialUse, StoreMode};
 use selected::Selected;
 use std::sync::Arc;
 use std::time::Duration;
@@ -319,7 +320,7 @@ impl MailboxSession {
     async fn peek(&mut self, name: String) -> Answer {
         let snapshot = self.snapshot(name, None).await?.ok_or_else(|| self.missing())?;
         let folder = self.shown(snapshot.folder);
-        Ok(Reply::Selected(Box::new(protocols::imap::store::Selected { folder, ..snapshot })))
+        Ok(Reply::Selected(Box::new(protocols_imap::store::Selected { folder, ..snapshot })))
     }
 
     async fn account_changes(&mut self, since: Option<u64>, metadata: bool, shared: bool) -> Answer {

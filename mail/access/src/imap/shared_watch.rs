@@ -7,11 +7,11 @@ use super::views;
 use futures::future::select_all;
 use mail_core::accounts::Account;
 use mail_core::delegation::Target;
-use mail_mailbox::mailbox::seen::Guest;
-use mail_mailbox::mailbox::{Listener, Mailboxes};
+use mail_mailbox::seen::Guest;
+use mail_mailbox::{Listener, Mailboxes};
 use model::mailbox::{row, seen};
 use model::{AccountId, ReadError};
-use protocols::imap::store::{MailboxInfo, MailboxStatus};
+use protocols_imap::store::{MailboxInfo, MailboxStatus};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,14 +5,15 @@ use super::views;
 use mail_core::accounts::Account;
 use mail_core::delegation::Target;
 use mail_core::quota::read_directory;
-pub(super) use mail_mailbox::mailbox::sharing::namespace;
-use mail_mailbox::mailbox::{Mailboxes, unread};
+pub(super) use mail_mailbox::sharing::namespace;
+use mail_mailbox::{Mailboxes, unread};
 use model::directory::groups;
 use model::mailbox::row;
 use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, FolderId, GroupId, Read, ReadError};
-use protocols::imap::mailbox_name::{OTHER_USERS, is_below, of_other_user};
-use protocols::imap::store::{MailboxInfo, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::mailbox_name::{OTHER_USERS, is_below, of_other_user};
+use protocols_imap::store::MailboxInfo;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -118,7 +119,7 @@ impl RowRead for SharedWith {
 }
 
 fn broken(error: ReadError) -> StoreError {
-    mail_mailbox::mailbox::broken(&error)
+    mail_mailbox::broken(&error)
 }
 
 /// The user's mailboxes with those of others, which may be subscribed to by their names.
@@ -162,8 +163,8 @@ pub(super) fn shared_by(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::metadata::id;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::metadata::id;
+    use mail_mailbox::sample::Sample;
     use model::codec;
     use model::mailbox::MailboxCommand;
     use model::mailbox::journal::Kind;

@@ -1,18 +1,18 @@
 //! SORT and THREAD: gives the keys of messages to the machine's own collector, on blocking threads, turn by turn. The keys of a message are kept
-//! in the `cache` column, so that a mailbox is read once, and those used lately in memory ([`mail_mailbox::mailbox::sort_cache`]).
+//! in the `cache` column, so that a mailbox is read once, and those used lately in memory ([`mail_mailbox::reading::sort_cache`]).
 
 use super::search::confirm_gone;
 use crate::limits::{LOOKUP_MESSAGES, THREAD_HEADER_BYTES_MAX};
 use cluster::runtime::Instant;
 use mail_core::accounts::Account;
 use mail_core::delegation::Call;
-use mail_mailbox::mailbox::lookup::{Found, Lookup, ORDER_RECORD, Wanted};
-use mail_mailbox::mailbox::sort_cache::Known;
-use mail_mailbox::mailbox::{Mailboxes, on_blocking_thread, unread};
+use mail_mailbox::reading::lookup::{Found, Lookup, ORDER_RECORD, Wanted};
+use mail_mailbox::reading::sort_cache::Known;
+use mail_mailbox::{Mailboxes, on_blocking_thread, unread};
 use model::{FolderId, Uid, codec};
-use protocols::imap::order::{OrderPlan, Ordered};
-use protocols::imap::store::StoreError;
-use protocols::mime::{OrderKeys, read_range};
+use protocols_base::mime::{OrderKeys, read_range};
+use protocols_base::store::StoreError;
+use protocols_imap::order::{OrderPlan, Ordered};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::sync::Arc;

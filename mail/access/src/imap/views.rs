@@ -2,7 +2,7 @@
 //! threads; nothing here waits or writes.
 
 use crate::limits::FOLDERS_TOGETHER_MIN;
-use mail_mailbox::mailbox::snapshots::Snapshots;
+use mail_mailbox::reading::snapshots::Snapshots;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::name::{self, INBOX, OTHER_USERS, SHARED};
 use model::mailbox::role::imply_snoozed;
@@ -10,8 +10,9 @@ use model::mailbox::row::{self, FolderRow, MessageState};
 use model::mailbox::view::{self, FolderView};
 use model::txn::prefix_end;
 use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, UidSet, key};
-use protocols::imap::store::{
-    AccountChanges, Changes, MailboxInfo, MailboxStatus, Rights, Selected, StatusWant, StoreError, Stored,
+use protocols_base::store::StoreError;
+use protocols_imap::store::{
+    AccountChanges, Changes, MailboxInfo, MailboxStatus, Rights, Selected, StatusWant, Stored,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -326,7 +327,7 @@ pub(super) fn status(folder: FolderId, row: &FolderRow) -> MailboxStatus {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::Flags;
     use model::mailbox::{MailboxCommand, StoreMode};
 

@@ -9,9 +9,9 @@ use mail_core::accounts::Account;
 use mail_core::delegation::{Call, is_delegate};
 use mail_core::replication::audit::AuditScope;
 use mail_flow::outbox::Outbox;
-use mail_mailbox::mailbox::Mailboxes;
-use protocols::imap::store::StoreError;
-use protocols::jmap::{Batch, Effect, Exchange, Needs, Progress, Request};
+use mail_mailbox::Mailboxes;
+use protocols_base::store::StoreError;
+use protocols_jmap::{Batch, Effect, Exchange, Needs, Progress, Request};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

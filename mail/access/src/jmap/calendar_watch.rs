@@ -8,10 +8,10 @@ use cluster::runtime::Instant;
 use futures::FutureExt;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
-use mail_mailbox::mailbox::{Listener, Mailboxes};
+use mail_mailbox::{Listener, Mailboxes};
 use model::AccountId;
 use model::mailbox::journal::Kind;
-use protocols::jmap::calendar_states::CalendarStates;
+use protocols_jmap::calendar_states::CalendarStates;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What a guest's view of calendars is made of.

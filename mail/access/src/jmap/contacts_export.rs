@@ -4,12 +4,12 @@ use bytes::Bytes;
 use cluster::Bodies;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Out, Work};
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::reading::source::MessageSource;
 use model::{BodyRef, ReadError};
-use protocols::imap::store::StoreError;
-use protocols::jmap::contacts::export::{self, Part};
-use protocols::mime::read_range;
+use protocols_base::mime::read_range;
+use protocols_base::store::StoreError;
+use protocols_jmap::contacts::export::{self, Part};
 use serde::{Deserialize, Serialize};
 
 /// See the module.

@@ -9,12 +9,12 @@ use mail_core::masks::Limit;
 use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_logins::auth::passwords::credential;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::directory::masks::{self, Mask, Note, State};
 use model::directory::{DirectoryCommand, domain_of, forward, view};
 use model::limits::MASKS_PER_ACCOUNT_MAX;
 use model::{AccountId, Command, Feature, GroupId, Read, ReadError, Reply, UnixMillis};
-use protocols::jmap::masked_email::{Change, Listing, Outcome, Refusal};
+use protocols_jmap::masked_email::{Change, Listing, Outcome, Refusal};
 
 /// Whose masks, and by which client.
 #[derive(Clone)]

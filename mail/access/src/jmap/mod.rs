@@ -1,4 +1,4 @@
-//! The JMAP backend: runs requests of `protocols::jmap` on [`mail_mailbox::mailbox`], with blobs, submission and push.
+//! The JMAP backend: runs requests of `protocols_jmap` on [`mail_mailbox`], with blobs, submission and push.
 //! Never imports `imap` or `pop3`.
 //!
 //! Lists the kinds of JMAP work that a node runs for other nodes.
@@ -36,7 +36,7 @@ use calendar_list::{ListAllHints, ListCalendarSharers};
 use contacts_export::{ExportBook, ExportContacts};
 use mail_core::delegation::Kinds;
 use mail_flow::outbox::Outbox;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use preferences::ReadPreferences;
 use shared_list::{ListHints, ListSharers};
 use sharing::ReadAccess;

@@ -2,11 +2,11 @@
 
 use mail_core::accounts::Account;
 use mail_core::delegation::Query;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::mailbox::journal::Kind;
 use model::mailbox::object;
 use model::{AccountId, Read, ReadError};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 
 /// The object's id.

@@ -17,13 +17,13 @@ use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_core::body::{BodyWriter, Pieces};
 use mail_flow::outbox::{Outbox, Stage};
-use mail_mailbox::mailbox::{Mailboxes, blocking_io, broken};
+use mail_mailbox::{Mailboxes, blocking_io, broken};
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::SEPARATOR;
 use model::{AccountId, BodyRef, Feature, GroupId, Reply};
-use protocols::imap::store::StoreError;
-use protocols::jmap::compose::{Composer, Composition};
-use protocols::jmap::{Done, Exchange, Outcome, Owner, Want, Work};
+use protocols_base::store::StoreError;
+use protocols_jmap::compose::{Composer, Composition};
+use protocols_jmap::{Done, Exchange, Outcome, Owner, Want, Work};
 use std::future::ready;
 use std::io;
 use std::sync::Arc;
@@ -157,7 +157,7 @@ async fn run_work(
             for message in messages {
                 let bytes_max = mailboxes.message_bytes_max();
                 if message.content.size > bytes_max {
-                    queued.push(Err(protocols::jmap::Refused::TooLarge(bytes_max)));
+                    queued.push(Err(protocols_jmap::Refused::TooLarge(bytes_max)));
                     continue;
                 }
                 let id = mailboxes.proposer.operation();

@@ -8,14 +8,14 @@ use mail_core::accounts::Account;
 use mail_core::delegation::{Call, Target};
 use mail_core::directory::Directory;
 use mail_core::quota::read_directory;
-use mail_mailbox::mailbox::{Mailboxes, broken};
+use mail_mailbox::{Mailboxes, broken};
 use model::directory::groups;
 use model::mailbox::row;
 use model::mailbox::sharing::owners;
 use model::{AccountId, GroupId, Read, ReadError};
-use protocols::imap::store::StoreError;
-use protocols::jmap::guest::shared_folders;
-use protocols::jmap::session::SharedAccount;
+use protocols_base::store::StoreError;
+use protocols_jmap::guest::shared_folders;
+use protocols_jmap::session::SharedAccount;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -8,12 +8,12 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, join_all, ready, select_all};
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
-use mail_mailbox::mailbox::seen::Guest;
-use mail_mailbox::mailbox::{Listener, Mailboxes};
+use mail_mailbox::seen::Guest;
+use mail_mailbox::{Listener, Mailboxes};
 use model::AccountId;
 use model::mailbox::journal::Kind;
-use protocols::imap::store::StoreError;
-use protocols::jmap::guest::GuestState;
+use protocols_base::store::StoreError;
+use protocols_jmap::guest::GuestState;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The states that a client knows.

@@ -5,9 +5,9 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_core::delegation::Query;
-use mail_mailbox::mailbox::{Listener, Mailboxes};
+use mail_mailbox::{Listener, Mailboxes};
 use model::{AccountId, Read, ReadError};
-use protocols::jmap::push::States;
+use protocols_jmap::push::States;
 use serde::{Deserialize, Serialize};
 
 /// Follows the states of an account.

@@ -4,15 +4,15 @@
 use mail_core::accounts::Account;
 use mail_core::body::BodyWriter;
 use mail_core::replication::format::supports_if_known;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::format::Feature;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
 use model::mailbox::upload::Quota;
 use model::{BodyRef, OperationId, Reply};
-use protocols::imap::store::StoreError;
-use protocols::jmap::NewEmail;
+use protocols_base::store::StoreError;
+use protocols_jmap::NewEmail;
 use std::io;
 
 /// An upload that is arriving. Dropped it leaves nothing.

@@ -11,14 +11,14 @@ use cluster::runtime::{JoinHandle, spawn};
 use faults::Fault;
 use mail_core::accounts::Account;
 use mail_core::delegation::Query;
-use mail_mailbox::mailbox::parts::{self, PartOf};
-use mail_mailbox::mailbox::{BodyStream, Mailboxes};
+use mail_mailbox::parts::{self, PartOf};
+use mail_mailbox::{BodyStream, Mailboxes};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::objects;
 use model::mailbox::{MailboxCommand, StoreMode, view};
 use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet, codec};
-use protocols::imap::store::StoreError;
-use protocols::pop3::{Maildrop, Message};
+use protocols_base::store::StoreError;
+use protocols_imap::pop3::{Maildrop, Message};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -261,7 +261,7 @@ fn prefix((folder, uidvalidity): Scope) -> Vec<u8> {
     [&folder.0.to_be_bytes()[..], &uidvalidity.to_be_bytes()].concat()
 }
 
-/// Stores ids, by UID, that [`protocols::pop3::may_keep_id`] allows and that no other message has. May be repeated.
+/// Stores ids, by UID, that [`protocols_imap::pop3::may_keep_id`] allows and that no other message has. May be repeated.
 ///
 /// # Errors
 /// `Limit` when they do not fit into one object; else see [`Mailboxes::change`].

@@ -1,4 +1,4 @@
-//! The POP3 backend: the maildrop of a session, read from [`mail_mailbox::mailbox`]. Never imports `imap` or `jmap`.
+//! The POP3 backend: the maildrop of a session, read from [`mail_mailbox`]. Never imports `imap` or `jmap`.
 
 mod maildrop;
 mod retrieval;
@@ -6,7 +6,7 @@ mod retrieval;
 pub use maildrop::{Inbox, Octets, keep_pop3_ids, open_inbox};
 
 use mail_core::delegation::Kinds;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 
 pub(crate) fn add_kinds(kinds: &mut Kinds, mailboxes: &Mailboxes) {
     kinds.query::<maildrop::List>();

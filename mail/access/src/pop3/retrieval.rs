@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use cluster::{Bodies, ReadView};
 use mail_core::delegation::{Call, Target};
-use mail_mailbox::mailbox::{Mailboxes, on_blocking_thread, unread};
+use mail_mailbox::{Mailboxes, on_blocking_thread, unread};
 use model::mailbox::view;
 use model::{AccountId, BodyHash, FolderId, GroupId, Uid, UidSet};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::io;
 

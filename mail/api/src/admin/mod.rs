@@ -1,101 +1,81 @@
 //! Administration: commands, replies and what they are made of.
 
-mod access;
-mod account_table;
-mod address;
-mod alert;
 mod api_token;
 mod audit;
 mod auth;
-mod backup;
-mod backup_job;
-mod brand;
-mod calendar;
 mod caller;
-mod certificate;
 pub mod command;
 mod descriptor;
-mod dns_lists;
-mod doctor;
-mod domain_rename;
-mod effects;
 mod error;
-mod group;
-mod history;
-mod identity;
-mod inventory;
-mod items;
-mod leaver;
-mod moving;
-mod overview;
-mod queue;
-mod quota;
+mod flow;
+mod hosting;
+mod operation;
+mod people;
 mod redaction;
-mod repair;
-mod reports;
-mod retention;
-mod roster;
-mod routing;
 mod search;
 mod settings;
 mod setup;
-mod sieve;
 mod spam;
-mod status;
-mod summary;
-mod tenancy;
-mod trace;
 mod transfer;
-mod verify;
 
-pub use access::{AccessItem, SecondFactorItem};
-pub use account_table::{AccountTable, LineOutcome, TableLine, TableReport};
-pub use address::{AddressChange, Forwarding, Vacation};
-pub use alert::{AlertItem, AlertList, AlertTestItem};
 pub use api_token::ApiTokenItem;
 pub use audit::{AuditItem, AuditPage, AuditQuery};
 pub use auth::*;
-pub use backup::{
-    AccountRestore, BackupAccess, BackupGap, BackupItem, BackupPruned, BackupReply, BackupSet, BackupSize,
-    BackupStatus, BackupTarget, BackupVerified, RestoreOptions, RestoreReport, RestoredObjects,
-};
-pub use backup_job::{BackupJob, BackupSaved};
-pub use brand::{Brand, BrandChange, BrandItem, Logo};
-pub use calendar::{CalendarLink, CollectionGrant, CollectionItem, CollectionKind, CollectionRights};
 pub use caller::{Caller, Credential, Interface, Role, RoleName};
-pub use certificate::{
+pub use command::{AdminCommand, AdminReply, BackupTask, Command, Execute};
+pub use descriptor::{Descriptor, Effect, GROUP_PREFIX, Naming, Place, Reach, Retained, Rights, Risk, Shape};
+pub use error::{AdminError, ErrorCode, ErrorKind};
+pub use flow::dns_lists::{DnsListChoice, DnsListState, DnsLists, SuggestedDnsList};
+pub use flow::queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
+pub use flow::reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
+pub use flow::routing::{RouteExplanation, RouteItem, RouteKind, RouteStep, RouteStepKind, RouteTable, masked_rule};
+pub use flow::trace::{TraceItem, TraceReport};
+pub use hosting::brand::{Brand, BrandChange, BrandItem, Logo};
+pub use hosting::certificate::{
     AcmeOptions, AcmeStatus, CertificateItem, CertificateList, CertificateState, ChallengeKind, HmacKey,
     LocalCertificate,
 };
-pub use command::{AdminCommand, AdminReply, BackupTask, Command, Execute};
-pub use descriptor::{Descriptor, Effect, GROUP_PREFIX, Naming, Place, Reach, Retained, Rights, Risk, Shape};
-pub use dns_lists::{DnsListChoice, DnsListState, DnsLists, SuggestedDnsList};
-pub use doctor::{DoctorRequest, Finding, Severity};
-pub use domain_rename::DomainRenamed;
-pub use effects::{ChangeReport, EffectChange, EffectItem, EffectKind, Effects};
-pub use error::{AdminError, ErrorCode, ErrorKind};
-pub use group::GroupItem;
-pub use history::{History, HistorySpan};
-pub use identity::{DkimKeyItem, DnsCheckItem, DnsRecordItem};
-pub use inventory::{Inventory, InventoryItem};
-pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ExportPage, ImportItem, ImportOutcome, Page};
-pub use leaver::{LeaveReport, LeaveStep, LeaveStepKind};
-pub use moving::{FolderShare, MaskItem};
-pub use overview::{
+pub use hosting::domain_rename::DomainRenamed;
+pub use hosting::identity::{DkimKeyItem, DnsCheckItem, DnsRecordItem};
+pub use hosting::moving::{FolderShare, MaskItem};
+pub use hosting::tenancy::Tenancy;
+pub use operation::alert::{AlertItem, AlertList, AlertTestItem};
+pub use operation::backup::{
+    AccountRestore, BackupAccess, BackupGap, BackupItem, BackupPruned, BackupReply, BackupSet, BackupSize,
+    BackupStatus, BackupTarget, BackupVerified, RestoreOptions, RestoreReport, RestoredObjects,
+};
+pub use operation::backup_job::{BackupJob, BackupSaved};
+pub use operation::doctor::{DoctorRequest, Finding, Severity};
+pub use operation::history::{History, HistorySpan};
+pub use operation::overview::{
     Attention, AttentionKind, AttentionLevel, ClusterMap, ClusterNode, DiskSpace, Health, HealthState, JobItem,
     Overview,
 };
-pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
-pub use quota::QuotaItem;
-pub use redaction::{Note, Viewer};
-pub use repair::RepairReport;
-pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
-pub use retention::FolderRetention;
-pub use roster::{
+pub use operation::repair::RepairReport;
+pub use operation::roster::{
     BrokenLink, CopyProgress, DiskState, InvitationItem, LinkCause, MoveItem, NodeItem, NodeStanding, RemovedAccount,
     ReplicaItem, ReplicaObstacle, ShardItem, TokenItem, ZoneItem, group_name,
 };
-pub use routing::{RouteExplanation, RouteItem, RouteKind, RouteStep, RouteStepKind, RouteTable, masked_rule};
+pub use operation::status::{ListenerItem, StatusReport, UnavailableListener};
+pub use operation::summary::{MailSummary, SummaryNode};
+pub use operation::verify::{
+    DamagedMessage, LostItem, LostKind, LostPage, LostRemoval, Salvaged, SetAsideItem, VerifyItem,
+};
+pub use people::access::{AccessItem, SecondFactorItem};
+pub use people::account_table::{AccountTable, LineOutcome, TableLine, TableReport};
+pub use people::address::{AddressChange, Forwarding, Vacation};
+pub use people::calendar::{CalendarLink, CollectionGrant, CollectionItem, CollectionKind, CollectionRights};
+pub use people::effects::{ChangeReport, EffectChange, EffectItem, EffectKind, Effects};
+pub use people::group::GroupItem;
+pub use people::inventory::{Inventory, InventoryItem};
+pub use people::items::{
+    AccountDetails, AccountItem, AliasItem, DomainItem, ExportPage, ImportItem, ImportOutcome, Page,
+};
+pub use people::leaver::{LeaveReport, LeaveStep, LeaveStepKind};
+pub use people::quota::QuotaItem;
+pub use people::retention::FolderRetention;
+pub use people::sieve::{SieveFailureItem, UserScriptItem, UserScriptText};
+pub use redaction::{Note, Viewer};
 pub use search::{
     AccountOrder, AccountPage, AccountSearch, AliasPage, AliasSearch, DomainPage, DomainSearch, QueueCounts,
     QueueDetails, QueueEntry, QueuePage, QueueSearch, QueueState,
@@ -108,14 +88,8 @@ pub use setup::{
     HostnameChange, PendingCertificate, RelayProvider, SetupAdministrator, SetupDomain, SetupProgress, SetupStatus,
     TestMessage,
 };
-pub use sieve::{SieveFailureItem, UserScriptItem, UserScriptText};
 pub use spam::*;
-pub use status::{ListenerItem, StatusReport, UnavailableListener};
-pub use summary::{MailSummary, SummaryNode};
-pub use tenancy::Tenancy;
-pub use trace::{TraceItem, TraceReport};
 pub use transfer::{
     AddressBookItem, Adopt, CalendarFile, EventItem, FirstFoldersChunk, FolderItem, FolderUse, ImportFact, ImportPlace,
     Labels, MessageItem, ResourceItem, ResourceOutcome, TransferReply, TransferRequest,
 };
-pub use verify::{DamagedMessage, LostItem, LostKind, LostPage, LostRemoval, Salvaged, SetAsideItem, VerifyItem};

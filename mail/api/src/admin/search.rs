@@ -1,7 +1,7 @@
 //! Searchable lists with cursors. A search text matches any substring, ignoring case.
 
-use super::items::{AccountItem, AliasItem, DomainItem};
-use super::queue::QueueItem;
+use super::flow::queue::QueueItem;
+use super::people::items::{AccountItem, AliasItem, DomainItem};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

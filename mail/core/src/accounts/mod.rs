@@ -1,8 +1,5 @@
 //! Who an account is, for every service, and how its shard learns of it.
 //!
-//! When an account is removed from its shard, its scheduled messages are cancelled, since their Emails are deleted with
-//! it.
-//!
 //! One of the first folders, such as Junk, gets its role back when its owner has deleted it and creates it again.
 
 mod proposer;
@@ -10,13 +7,12 @@ pub mod renamed;
 
 pub use proposer::Proposer;
 
-use crate::hold_reason::HoldReason;
 use crate::ids;
-use crate::limits::{ADMIN_PROPOSE_TIMEOUT, READ_PATIENCE};
+use crate::limits::READ_PATIENCE;
 use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
-use crate::replication::rules::{by_latest_rules, queue_removal};
+use crate::replication::rules::by_latest_rules;
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use model::directory::row::AccountRow;
@@ -27,7 +23,6 @@ use model::mailbox::name::is_within;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
 use model::{AccountId, Command, Feature, GroupId, OperationId, Reply};
-use protocols::jmap::scheduled::{Cancellation, cancel_all};
 use std::error::Error;
 use std::time::Duration;
 
@@ -94,35 +89,6 @@ pub fn account_of(target: &Target) -> Option<AccountId> {
         Target::Account { account, .. } => Some(*account),
         Target::Outside(_) | Target::Waiting { .. } => None,
     }
-}
-
-/// Leaves its mail to be reaped.
-pub async fn remove_from_shard(
-    cluster: &Cluster,
-    clock: &dyn Clock,
-    shard: GroupId,
-    account: AccountId,
-) -> Result<(), ProposeError> {
-    let propose = |command| propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT);
-    let rows = read_until(cluster, shard, READ_PATIENCE).await.map_err(|_| ProposeError::Unavailable)?;
-    let now = clock.now();
-    let cancel = move || cancel_all(&rows, account, now, |row| HoldReason::of(row) == Some(HoldReason::Leaver));
-    let found = blocking(cancel).await.map_err(|_| ProposeError::Unavailable)?;
-    let Cancellation { marks, messages } = found.map_err(|error| {
-        tracing::warn!(%shard, ?account, %error, "failed to read the submissions of a removed account");
-        ProposeError::Unavailable
-    })?;
-    // The Emails may be undeleted, and must not look sent then.
-    for mark in marks {
-        propose(by_latest_rules(cluster, mark).await?).await?;
-    }
-    for message in messages {
-        propose(Command::Queue(queue_removal(cluster, message).await?)).await?;
-        tracing::info!(id = %message, "scheduled message cancelled: its account was removed");
-    }
-    // Refused only when the shard never had it or has removed it before.
-    propose(by_latest_rules(cluster, MailboxCommand::RemoveAccount { account }).await?).await?;
-    Ok(())
 }
 
 impl Proposer {

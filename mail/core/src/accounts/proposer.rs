@@ -13,7 +13,7 @@ use model::format::Feature;
 use model::limits::OBJECT_BYTES_MAX;
 use model::mailbox::MailboxCommand;
 use model::{Command, FolderId, GroupId, OperationId, Refusal, Reply, UidSet};
-use protocols::imap::store::{Limit, StoreError};
+use protocols_base::store::{Limit, StoreError};
 use std::sync::Arc;
 
 /// Proposes on behalf of accounts.

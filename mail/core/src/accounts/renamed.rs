@@ -8,8 +8,8 @@ use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::{MailboxCommand, row, sharing};
 use model::txn::scan_prefix;
 use model::{AccountId, GroupId, Read, ReadError, key};
-use protocols::StoreError;
-use protocols::imap::mailbox_name::{OTHER_USERS, SHARED};
+use protocols_base::store::StoreError;
+use protocols_imap::mailbox_name::{OTHER_USERS, SHARED};
 use serde_json::{Map, Value};
 use std::ops::ControlFlow;
 

@@ -3,7 +3,7 @@
 use super::{BodyWriter, lost};
 use cluster::StagedBody;
 use cluster::runtime::blocking;
-use protocols::mime::ReadAt;
+use protocols_base::mime::ReadAt;
 use std::io;
 
 /// The parts of the message, in order.

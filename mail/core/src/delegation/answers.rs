@@ -4,7 +4,7 @@
 use super::Work;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use std::any::Any;
 use std::marker::PhantomData;
 use tokio::sync::mpsc::{Receiver, Sender, channel};

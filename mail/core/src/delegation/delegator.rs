@@ -13,7 +13,7 @@ use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{GroupId, NodeId};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 
 /// Takes work to its shard. Cheap to make and to clone.
 #[derive(Clone)]

@@ -7,7 +7,7 @@ use crate::limits::{RESUME_ATTEMPTS_MAX, RESUME_PATIENCE, RESUME_WAIT};
 use cluster::ReadError;
 use cluster::runtime::{Instant, sleep, timeout_at};
 use futures::future::BoxFuture;
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 
 /// Where work is tried.
 pub(super) trait Shard: Send + Sync + 'static {

@@ -13,7 +13,7 @@ use cluster::runtime::{blocking, catch_panic};
 use cluster::{Cluster, ReadView, WorkHandler};
 use futures::stream::{self, BoxStream, StreamExt};
 use model::{AccountId, GroupId, Read, ReadError, codec};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;

@@ -3,9 +3,9 @@
 
 use crate::limits::queue::SEND_PIECE_BYTES;
 use cluster::BodyReader;
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::ReadAt;
-use protocols::mime::seven_bit::Converter;
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_base::mime::ReadAt;
+use protocols_base::mime::seven_bit::Converter;
 use std::io;
 
 /// What is left of a body in one of its forms.

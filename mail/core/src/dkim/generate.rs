@@ -5,11 +5,11 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use chrono::DateTime;
 use model::UnixMillis;
-use protocols::dkim::Algorithm;
+use protocols_auth::dkim::Algorithm;
 
 /// The source of private keys.
 pub trait KeyGenerator: Send + Sync {
-    /// A new private key, as [`protocols::dkim::SigningKey::new`] takes it. Blocks: RSA takes some tenths of a second.
+    /// A new private key, as [`protocols_auth::dkim::SigningKey::new`] takes it. Blocks: RSA takes some tenths of a second.
     ///
     /// # Errors
     /// Why there is no key.

@@ -15,7 +15,7 @@ pub struct DomainKey {
     pub selector: String,
     /// `rsa` or `ed25519`.
     pub kind: String,
-    /// The private key in base64, as [`protocols::dkim::SigningKey::new`] takes it.
+    /// The private key in base64, as [`protocols_auth::dkim::SigningKey::new`] takes it.
     pub secret: String,
     /// From then on it signs, until a later one of its kind does.
     pub signs_from: UnixMillis,

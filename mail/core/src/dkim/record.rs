@@ -3,7 +3,7 @@
 use super::DomainKey;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use protocols::dkim::{Algorithm, SigningKey};
+use protocols_auth::dkim::{Algorithm, SigningKey};
 
 /// The DNS record of a key.
 pub struct Record {

@@ -7,7 +7,7 @@ use crate::limits::jobs::DKIM_OVERLAP_MS;
 use crate::live::Live;
 use crate::runner::Outcome;
 use model::UnixMillis;
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -10,8 +10,8 @@ use base64::engine::general_purpose::STANDARD;
 use model::directory::registry;
 use model::{ReadError, UnixMillis};
 use parking_lot::Mutex;
-use protocols::authentication::finds_chain_good;
-use protocols::dkim::{Algorithm, KeyError, Signatory, SigningKey, Unsigned};
+use protocols_auth::authentication::finds_chain_good;
+use protocols_auth::dkim::{Algorithm, KeyError, Signatory, SigningKey, Unsigned};
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -9,7 +9,7 @@ use cluster::runtime::{Instant, timeout_at};
 use futures::future::join_all;
 use futures::join;
 use parking_lot::Mutex;
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::time::Duration;

@@ -8,7 +8,7 @@ use crate::settings::parse::public_zone;
 use cluster::runtime::{Instant, timeout};
 use futures::join;
 use parking_lot::Mutex;
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 

@@ -4,7 +4,7 @@ pub mod domain_list;
 pub mod list;
 
 use futures::future::BoxFuture;
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 
 /// Resolves DNS queries.
 pub trait Resolver: Send + Sync {

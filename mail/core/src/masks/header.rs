@@ -6,10 +6,10 @@ use crate::directory::normalise_address;
 use model::directory::{registry, view};
 use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, Read, ReadError};
-use protocols::address::Address;
-use protocols::jmap::masked_email::Concealment;
-use protocols::mime::{Field, decode_text, fields, write};
-use protocols::smtp::submission::authors;
+use protocols_base::address::Address;
+use protocols_base::concealment::Concealment;
+use protocols_base::mime::{Field, decode_text, fields, write};
+use protocols_smtp::submission::authors;
 use std::collections::BTreeSet;
 
 /// They name the author, perhaps by an address elsewhere that this server does not know as the user's.

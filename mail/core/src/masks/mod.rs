@@ -10,7 +10,7 @@ pub use limit::Limit;
 use crate::directory::{Directory, fold, normalise_address};
 use model::directory::masks::{self, Mask, State};
 use model::{Read, ReadError};
-use protocols::address::Address;
+use protocols_base::address::Address;
 
 /// An address whose user must stay unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]

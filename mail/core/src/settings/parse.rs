@@ -13,9 +13,9 @@ use crate::units;
 use ipnet::IpNet;
 use model::mailbox::name;
 use model::mailbox::row::SpecialUse;
-use protocols::jmap::retention::{Selector, may_expire};
-use protocols::limits::sieve::REDIRECTS_MAX;
-use protocols::sasl::Password;
+use protocols_base::retention::{Selector, may_expire};
+use protocols_base::sasl::Password;
+use protocols_sieve::limits::sieve::REDIRECTS_MAX;
 use std::net::IpAddr;
 use std::time::Duration;
 

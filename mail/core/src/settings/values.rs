@@ -9,7 +9,7 @@ use crate::directory::routing::{Relay, RelayOptions, Routing, Rule};
 use crate::retry::{Expiry, Retry};
 use ipnet::IpNet;
 use mail_api::admin::SettingTexts;
-use protocols::jmap::retention::Selector;
+use protocols_base::retention::Selector;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -196,6 +196,6 @@ mod tests {
         let defaults = TABLE.iter().map(|setting| (setting.name.to_owned(), setting.default_items())).collect();
         let values = Values::checked(&defaults).unwrap();
         assert_eq!((values.retry, values.message_bytes_max), (Retry::default(), MESSAGE_BYTES_MAX));
-        assert_eq!(values.sieve_redirects, protocols::limits::sieve::REDIRECTS_DEFAULT);
+        assert_eq!(values.sieve_redirects, protocols_sieve::limits::sieve::REDIRECTS_DEFAULT);
     }
 }

@@ -1,6 +1,6 @@
 //! Matches events with what an operator asks about: an address, a Message-ID, a domain, a host name or an IP address.
 
-use protocols::address::split_sub_address;
+use protocols_base::address::split_sub_address;
 use serde_json::{Map, Value};
 use std::net::IpAddr;
 

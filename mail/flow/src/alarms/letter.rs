@@ -3,14 +3,14 @@
 use crate::limits::alarms::ALARM_TEXT_CHARS_MAX;
 use model::MessageId;
 use model::directory::domain_of;
-use protocols::address::Address;
-use protocols::ical::content::Component;
-use protocols::ical::links;
-use protocols::ical::recurrence::Occurrence;
-use protocols::ical::time::{Form, Time};
-use protocols::ical::zone::Zones;
-use protocols::mime::automatic::notice_header;
-use protocols::mime::write::base64_lines;
+use protocols_base::address::Address;
+use protocols_base::mime::automatic::notice_header;
+use protocols_base::mime::write::base64_lines;
+use protocols_ical::content::Component;
+use protocols_ical::links;
+use protocols_ical::recurrence::Occurrence;
+use protocols_ical::time::{Form, Time};
+use protocols_ical::zone::Zones;
 
 /// The whole message for the account `address`. `heading` and `start` are in its language.
 pub fn write(address: &str, id: MessageId, event: &Component, heading: &str, start: &str) -> String {

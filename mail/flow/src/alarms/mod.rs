@@ -19,11 +19,11 @@ use crate::limits::alarms::{ALARM_RESCAN_WAIT, ALARM_SLEEP_MIN, ALARMS_PER_HOUR_
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_core::runner::JobHandle;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::directory::row::AccountRow;
 use model::mailbox::journal::Kind;
 use model::{AccountId, Feature, UnixMillis};
-use protocols::StoreError;
+use protocols_base::store::StoreError;
 use scan::Scan;
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -11,12 +11,12 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::object;
 use model::mailbox::row::seconds;
 use model::{MessageId, UnixMillis};
-use protocols::dav::{Collection, Details, Error, Person, Store, collection, schedule};
-use protocols::ical::content::{Component, Property};
-use protocols::ical::object::Object;
-use protocols::ical::recurrence::Budget;
-use protocols::ical::zone::{self, Zones};
-use protocols::limits::dav::STEPS_PER_REQUEST_MAX;
+use protocols_dav::limits::dav::STEPS_PER_REQUEST_MAX;
+use protocols_dav::{Collection, Details, Error, Person, Store, collection, schedule};
+use protocols_ical::content::{Component, Property};
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::Budget;
+use protocols_ical::zone::{self, Zones};
 use serde_json::Value;
 
 /// The id of webmail's preferences among the account's settings.

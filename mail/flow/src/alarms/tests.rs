@@ -3,11 +3,11 @@
 use super::letter;
 use super::trigger::{is_mentioned, triggers};
 use model::MessageId;
-use protocols::ical::content::Component;
-use protocols::ical::object::Object;
-use protocols::ical::recurrence::Budget;
-use protocols::ical::time::{Time, format_utc, parse_utc};
-use protocols::ical::zone::Zones;
+use protocols_ical::content::Component;
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::Budget;
+use protocols_ical::time::{Time, format_utc, parse_utc};
+use protocols_ical::zone::Zones;
 
 const DAILY: &str = "DTSTART;TZID=Europe/Berlin:20270326T100000\nDURATION:PT1H\nRRULE:FREQ=DAILY\n";
 

@@ -1,12 +1,12 @@
 //! Which mailed alarm of an event is due, and when its next one is. Times are UTC seconds. Pure.
 
 use crate::limits::alarms::{ALARM_HORIZON, ALARM_LAG_MAX, ALARM_LATENESS_MAX, ALARM_LEAD_MAX};
-use protocols::ical::content::{Component, Property};
-use protocols::ical::itip;
-use protocols::ical::object::{ComponentKind, Object};
-use protocols::ical::recurrence::{self, Budget, Occurrence};
-use protocols::ical::time::Range;
-use protocols::ical::zone::Zones;
+use protocols_ical::content::{Component, Property};
+use protocols_ical::itip;
+use protocols_ical::object::{ComponentKind, Object};
+use protocols_ical::recurrence::{self, Budget, Occurrence};
+use protocols_ical::time::Range;
+use protocols_ical::zone::Zones;
 use std::cmp::Reverse;
 
 const ACTION: &[u8] = b"ACTION:EMAIL";

@@ -5,7 +5,7 @@ use crate::recipients::{Sender, admits};
 use model::directory::row::AccountRow;
 use model::directory::{domain_of, groups, tenants, view};
 use model::{AccountId, Feature, Read, ReadError};
-use protocols::dav::directory::Colleague;
+use protocols_dav::directory::Colleague;
 use std::ops::ControlFlow::{self, Break, Continue};
 
 /// Whether the accounts with these addresses see each other's principals and busy time.

@@ -4,9 +4,9 @@ use super::{catch_up, require_format, transact};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::Mailboxes;
-use protocols::dav::import::{self, Ensured, Imported, Item, Wanted};
-use protocols::dav::{Error, Service, Store, collection};
+use mail_mailbox::Mailboxes;
+use protocols_dav::import::{self, Ensured, Imported, Item, Wanted};
+use protocols_dav::{Error, Service, Store, collection};
 use std::sync::Arc;
 
 /// Finds the collection of an import, or creates it.

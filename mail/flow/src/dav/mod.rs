@@ -1,4 +1,4 @@
-//! Calendars and address books on the replicated rows: runs the planners of `protocols::dav`, and commits their plans.
+//! Calendars and address books on the replicated rows: runs the planners of `protocols_dav`, and commits their plans.
 //! Delivery and administration use it too, so it imports neither. Requests are served by `dav_service`.
 
 mod colleagues;
@@ -22,11 +22,11 @@ pub use store::read_shard;
 
 use mail_core::delegation::Kinds;
 use mail_core::replication::format::supports;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::Feature;
 use model::limits::{RESOURCE_BYTES_PER_KIND_MAX, RESOURCES_PER_KIND_MAX};
-use protocols::StoreError;
-use protocols::dav::{Error, Name};
+use protocols_base::store::StoreError;
+use protocols_dav::{Error, Name};
 
 /// The refusal before the format is active.
 pub const NOT_STARTED: &str = "CalDAV and CardDAV start when all nodes are upgraded.";

@@ -9,7 +9,7 @@ use model::directory::row::AccountRow;
 use model::directory::view;
 use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, ReadError};
-use protocols::dav::{Error, Person};
+use protocols_dav::{Error, Person};
 use std::ops::ControlFlow;
 
 /// Runs `look` on a blocking thread.

@@ -5,12 +5,12 @@ use super::{account_at, in_directory, require_format, transact};
 use futures::FutureExt;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::sharing::{DAV_HINTS, EVERYBODY, GROUP};
+use mail_mailbox::Mailboxes;
+use mail_mailbox::sharing::{DAV_HINTS, EVERYBODY, GROUP};
 use model::directory::{groups, tenants, view};
 use model::mailbox::sharing::Grantee;
 use model::{AccountId, Feature};
-use protocols::dav::{Error, Rights, Service, Store, collection, sharing};
+use protocols_dav::{Error, Rights, Service, Store, collection, sharing};
 
 /// Sets the rights of `identifier` on the owner's collection with this `id`; `None` revokes them. An identifier is as
 /// in IMAP's SETACL, or an alias of one account or one group.

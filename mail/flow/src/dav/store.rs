@@ -9,15 +9,15 @@ use mail_core::accounts::Account;
 use mail_core::delegation::Target;
 use mail_core::ids;
 use mail_core::quota::{read_directory, usage_of};
-use mail_mailbox::mailbox::Mailboxes;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::reading::source::MessageSource;
 use model::directory::quota::Quota;
 use model::{AccountId, BodyRef, Feature, Read, UnixMillis};
-use protocols::dav::directory::Book;
-use protocols::dav::{Error, Mirror, Store};
-use protocols::jmap::contacts::mirror::{self, Mirrored};
-use protocols::limits::dav::DIRECTORY_CARDS_MAX;
-use protocols::vcard;
+use protocols_dav::directory::Book;
+use protocols_dav::limits::dav::DIRECTORY_CARDS_MAX;
+use protocols_dav::{Error, Mirror, Store};
+use protocols_jmap::contacts::mirror::{self, Mirrored};
+use protocols_jmap::vcard;
 use std::cell::OnceCell;
 
 /// One state of a shard.

@@ -10,7 +10,7 @@ use model::limits::SETTINGS_PER_ENTRY_MAX;
 use model::queue::row::{Progress, QueueRecipient};
 use model::queue::view;
 use model::{AccountId, Command, GroupId, MessageId, Reply as Applied, UnixMillis};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! Decides whether a message in Junk may be good mail that its owner has not seen. Pure.
 
 use crate::limits::spam::digest::MARGIN_POINTS;
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 use spam::{Cause, Points, Verdict};
 
 /// `head` is the beginning of the stored message. `was_moved` says that it did not arrive in Junk, but was moved,

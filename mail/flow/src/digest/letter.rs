@@ -10,8 +10,8 @@ use model::directory::domain_of;
 use model::mailbox::email::EmailId;
 use model::mailbox::row::seconds;
 use model::{MessageId, UnixMillis};
-use protocols::address::Address;
-use protocols::mime::automatic::notice_header;
+use protocols_base::address::Address;
+use protocols_base::mime::automatic::notice_header;
 
 /// A listed message.
 pub struct Entry {

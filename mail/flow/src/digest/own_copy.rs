@@ -10,15 +10,15 @@ use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use cluster::Bodies;
 use mail_core::threads::keys_of_stored;
 use mail_junk::spam::SpamFilter;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::limits::RESUMABLE_FOR_MS;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup::{self, Email};
 use model::mailbox::row::{self, MessageRow};
 use model::mailbox::thread::{self, ThreadId, ThreadKey};
 use model::{AccountId, Flags, Read, ReadError, codec, key};
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::fields;
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_base::mime::fields;
 use spam::{Cause, Verdict};
 use std::io;
 

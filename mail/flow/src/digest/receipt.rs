@@ -13,7 +13,7 @@ use mail_core::accounts::{Account, account_of};
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Ledger, Receipt, Sending, unconfirmed_id};
-use mail_mailbox::mailbox::read_group;
+use mail_mailbox::read_group;
 use model::directory::forward;
 use model::directory::view::Target;
 use model::mailbox::deliver::{delivered_to, has_delivered};
@@ -22,8 +22,8 @@ use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view;
 use model::queue::row::QueueRow;
 use model::{AccountId, Flags, GroupId, MessageId, Read, ReadError, UnixMillis};
-use protocols::imap::store::StoreError;
-use protocols::jmap::retention::{self, Defaults};
+use protocols_base::retention::{self, Defaults};
+use protocols_base::store::StoreError;
 
 /// What has become of a message in one account.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -171,7 +171,7 @@ async fn awaited_digests(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::mailbox::journal::Kind;
     use model::mailbox::object::ObjectChanges;
     use model::mailbox::{LocalRecipient, MailboxCommand, Rules, StoreMode};

@@ -14,13 +14,13 @@ use mail_core::hold_reason::HoldReason;
 use mail_core::replication::format::supports;
 use mail_core::trace::TraceEvent;
 use mail_core::{TRACE, ids};
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::directory::view::Target;
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied};
-use protocols::address::Address;
-use protocols::smtp::{Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::{Recipient, Reply};
 use std::collections::BTreeSet;
 use std::io;
 

@@ -9,14 +9,14 @@ use futures::future::BoxFuture;
 use mail_api::junk_link::{LinkRefusal, Whereabouts};
 use mail_core::accounts::Account;
 use mail_junk::spam::SpamFilter;
-use mail_mailbox::mailbox::signals::state::{JUNK, junk_flags};
-use mail_mailbox::mailbox::{Mailboxes, read_group};
+use mail_mailbox::signals::state::{JUNK, junk_flags};
+use mail_mailbox::{Mailboxes, read_group};
 use model::mailbox::email::EmailId;
 use model::mailbox::name::INBOX;
 use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
 use model::{AccountId, Flags, Read, ReadError, UidSet};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 
 /// Where an Email is.
 enum Found {
@@ -184,7 +184,7 @@ fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::mailbox::Rules;
 
     #[test]

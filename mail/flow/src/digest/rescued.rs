@@ -15,18 +15,18 @@ use futures::FutureExt as _;
 use mail_api::junk_link::Whereabouts;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::directory::masks;
 use model::directory::view::Target;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::mailbox::row::{MessageRow, seconds};
 use model::{AccountId, BodyRef, Feature, MessageId, UnixMillis};
-use protocols::address::Address;
-use protocols::mime::fields;
-use protocols::sieve::Edited;
-use protocols::smtp::received::by_script;
-use protocols::smtp::{Body, Mail, Reply};
+use protocols_base::address::Address;
+use protocols_base::mime::fields;
+use protocols_sieve::Edited;
+use protocols_smtp::received::by_script;
+use protocols_smtp::{Body, Mail, Reply};
 use serde::Serialize;
 use spam::{Cause, Reason, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
@@ -285,7 +285,7 @@ fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>, S
 mod tests {
     use super::*;
     use model::BodyHash;
-    use protocols::smtp::Recipient;
+    use protocols_smtp::Recipient;
 
     fn way(address: &str, header: Option<&str>) -> Onward {
         let recipient = Recipient::new(Address::parse(address).unwrap());

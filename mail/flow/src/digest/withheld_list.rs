@@ -27,15 +27,15 @@ use mail_core::replication::propose::propose_until;
 use mail_core::runner::{JobContext, Outcome};
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases, may_expire};
-use mail_mailbox::mailbox::read_group;
+use mail_mailbox::read_group;
 use model::directory::view as directory;
 use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::queue::row::QueueRow;
 use model::queue::{QueueCommand, small_body, view};
 use model::{Command, Feature, GroupId, MessageId, ReadError, Reply, UnixMillis, codec};
-use protocols::address::Address;
-use protocols::imap::store::StoreError;
+use protocols_base::address::Address;
+use protocols_base::store::StoreError;
 use spam::Excerpt;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -239,7 +239,7 @@ impl Lists {
         let (id, text) = (list.id, list.text.clone());
         let now = self.filter.clock.now();
         let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
-        let failed = |reply: protocols::smtp::Reply| format!("a list of held spam was not sent: {reply}");
+        let failed = |reply: protocols_smtp::Reply| format!("a list of held spam was not sent: {reply}");
         let targets = policy.targets_of_own_mail(&list.to).map_err(failed)?;
         let readers = self.delivery.forwarding().readers(None, targets).boxed().await.map_err(failed)?;
         if readers.is_empty() {

@@ -13,7 +13,7 @@ use mail_core::runner::{JobHandle, Outcome};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::lookup;
 use model::{AccountId, ReadError, UnixMillis};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use std::time::Duration;
 use times::Times;
 

@@ -3,9 +3,9 @@
 use crate::limits::{MESSAGE_BYTES_MAX, STAGING_PIECE_BYTES};
 use cluster::{Bodies, Push};
 use mail_core::body::{BodyWriter, Pieces};
-use protocols::mime::read_range;
-use protocols::smtp::Reply;
-use protocols::smtp::server::{Event, Intake};
+use protocols_base::mime::read_range;
+use protocols_smtp::Reply;
+use protocols_smtp::server::{Event, Intake};
 use std::future::ready;
 use std::io;
 use std::sync::Arc;

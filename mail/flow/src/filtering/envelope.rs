@@ -4,9 +4,9 @@
 use super::Findings;
 use crate::recipients::{Fanout, Policy, Resolved, Sender, machine};
 use model::directory::view::Target;
-use protocols::address::Address;
-use protocols::milter::EnvelopeChange;
-use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::milter::EnvelopeChange;
+use protocols_smtp::{EnhancedCode, Mail, Recipient, Reply};
 use std::fmt::Display;
 
 const NO_SUCH_USER: EnhancedCode = EnhancedCode::new(5, 1, 1);

@@ -10,8 +10,8 @@ use futures::future::BoxFuture;
 use mail_core::TRACE;
 use mail_core::trace::TraceEvent;
 use model::MessageId;
-use protocols::milter::{Change, EnvelopeChange};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
+use protocols_smtp::milter::{Change, EnvelopeChange};
 
 /// What all filters found in a message that they let pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use crate::limits::dav::{DEFERRED_SCHEDULING_MAX, SCHEDULING_DEFERRAL_MEMORY_MS, SCHEDULING_DEFERRAL_MS};
 use model::UnixMillis;
 use parking_lot::Mutex;
-use protocols::dav::{Error, Name};
+use protocols_dav::{Error, Name};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl Deferrals {
 mod tests {
     use super::*;
     use crate::dav::refusal;
-    use protocols::StoreError;
+    use protocols_base::store::StoreError;
 
     #[test]
     fn a_full_disk_passes_and_a_limit_does_not() {

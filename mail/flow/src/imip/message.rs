@@ -9,13 +9,13 @@ use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use mail_core::optional::Step;
 use mail_core::replication::format::supports_if_known;
-use mail_mailbox::mailbox::digests;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::digests;
+use mail_mailbox::reading::source::MessageSource;
 use model::{BodyRef, Feature, MessageId};
 use parking_lot::Mutex;
-use protocols::limits::ical::RESOURCE_BYTES_MAX;
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::{calendar_text, mentions_calendar, read_range, scheduling_part};
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_base::mime::{calendar_text, mentions_calendar, read_range, scheduling_part};
+use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
 use std::io;
 use std::sync::Arc;
 

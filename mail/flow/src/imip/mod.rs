@@ -1,5 +1,5 @@
 //! Applies scheduling mail (iMIP, RFC 6047) to calendars. Delivery and the queue call it, so it imports neither.
-//! `protocols::dav::schedule` decides what a message changes; this module finds the message and proves its author.
+//! `protocols_dav::schedule` decides what a message changes; this module finds the message and proves its author.
 
 mod author;
 mod failure;
@@ -17,8 +17,8 @@ pub(crate) use receive::Recipient;
 use crate::limits::dav::PASSED_ON_REPLIES_MAX;
 use failure::Deferrals;
 use mail_core::directory::Directory;
+use mail_mailbox::Mailboxes;
 use mail_mailbox::contacts::ContactIndex;
-use mail_mailbox::mailbox::Mailboxes;
 use message::Ordinary;
 use std::sync::Arc;
 use tokio::sync::Semaphore;

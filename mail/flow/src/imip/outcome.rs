@@ -1,8 +1,8 @@
 //! What a scheduling mail has done to one account's calendar, in the words of the trace and of the metric.
 
 use model::mailbox::journal::Kind;
-use protocols::dav::Plan;
-use protocols::dav::schedule::Reason;
+use protocols_dav::Plan;
+use protocols_dav::schedule::Reason;
 use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,9 +10,9 @@ use futures::FutureExt as _;
 use mail_core::accounts::Account;
 use mail_core::optional::Step;
 use model::{AccountId, BodyRef, MessageId};
-use protocols::dav::schedule::{self, Reason};
-use protocols::dav::{Error, Plan, Store};
-use protocols::ical::itip::{Incoming, Method};
+use protocols_dav::schedule::{self, Reason};
+use protocols_dav::{Error, Plan, Store};
+use protocols_ical::itip::{Incoming, Method};
 use std::io;
 use std::sync::Arc;
 

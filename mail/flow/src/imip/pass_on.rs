@@ -10,9 +10,9 @@ use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use model::AccountId;
 use model::directory::tenants::accounts_may_share;
-use protocols::dav::schedule::{self, StatusUpdate};
-use protocols::dav::{Error, Person, Store};
-use protocols::limits::ical::ATTENDEES_PER_INSTANCE_MAX;
+use protocols_dav::schedule::{self, StatusUpdate};
+use protocols_dav::{Error, Person, Store};
+use protocols_ical::limits::ical::ATTENDEES_PER_INSTANCE_MAX;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -12,10 +12,10 @@ use model::mailbox::name::is_within;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::{ReadError, directory};
-use protocols::StoreError;
-use protocols::dav::schedule::{self, Arrival, Reason, Received, StatusUpdate};
-use protocols::dav::{Error, Plan, Store};
-use protocols::ical::itip::{Incoming, Method, members};
+use protocols_base::store::StoreError;
+use protocols_dav::schedule::{self, Arrival, Reason, Received, StatusUpdate};
+use protocols_dav::{Error, Plan, Store};
+use protocols_ical::itip::{Incoming, Method, members};
 use std::sync::Arc;
 
 /// An account that keeps the mail, which is not spam by its verdict.

@@ -1,5 +1,5 @@
 //! Finds out whether a message of another host comes from where it says, while it arrives and when it is complete, and what follows for it.
-//! The rules are in `protocols::authentication`; this asks the DNS, within its time.
+//! The rules are in `protocols_auth::authentication`; this asks the DNS, within its time.
 
 use super::gateway::{host_before, is_listed};
 use crate::limits::inbound::{AUTHENTICATION_PATIENCE, PRIVATE_AUTHENTICATION_PATIENCE};
@@ -10,12 +10,14 @@ use mail_core::directory::Directory;
 use mail_core::dns::Resolver;
 use mail_core::health::{Service, Streaks};
 use mail_core::ip::is_public;
-use protocols::address::Address;
-use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
-use protocols::dkim::Verifier;
-use protocols::mime::with_plain_from;
-use protocols::smtp::received_from::Source;
-use protocols::smtp::{Envelope, Reply, srs};
+use protocols_auth::authentication::{
+    Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client,
+};
+use protocols_auth::dkim::Verifier;
+use protocols_base::address::Address;
+use protocols_base::mime::with_plain_from;
+use protocols_smtp::received_from::Source;
+use protocols_smtp::{Envelope, Reply, srs};
 use std::net::IpAddr;
 use std::sync::Arc;
 

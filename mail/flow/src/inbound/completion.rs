@@ -11,14 +11,14 @@ use mail_core::accounts::Account;
 use mail_core::masks;
 use model::MessageId;
 use model::mailbox::row::seconds;
-use protocols::address::Address;
-use protocols::jmap::masked_email::Concealment;
-use protocols::mime::write::{field, mailbox};
-use protocols::mime::{addresses, fields};
-use protocols::smtp::authors::with_repaired_from;
-use protocols::smtp::header_peek::HeaderFacts;
-use protocols::smtp::submission::{self, ON_BEHALF, UNVERIFIED_AUTHOR, has_tangled_blind_copies};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_base::address::Address;
+use protocols_base::concealment::Concealment;
+use protocols_base::mime::write::{field, mailbox};
+use protocols_base::mime::{addresses, fields};
+use protocols_smtp::authors::with_repaired_from;
+use protocols_smtp::header_peek::HeaderFacts;
+use protocols_smtp::submission::{self, ON_BEHALF, UNVERIFIED_AUTHOR, has_tangled_blind_copies};
+use protocols_smtp::{EnhancedCode, Reply};
 
 impl<F: ContentFilter> InboundSession<F> {
     /// Writes the header section that the spool has held back. Other clients' messages have none.

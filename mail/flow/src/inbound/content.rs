@@ -11,8 +11,8 @@ use mail_core::ip::is_public;
 use mail_core::metrics::Refusal;
 use mail_core::optional::Step;
 use mail_core::trace::TraceEvent;
-use protocols::authentication::Policy;
-use protocols::smtp::Reply;
+use protocols_auth::authentication::Policy;
+use protocols_smtp::Reply;
 use spam::Verdict;
 use spam::reason::{Cause, Reason};
 

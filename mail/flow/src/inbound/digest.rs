@@ -2,7 +2,7 @@
 //! left out: a server that signs on the way out, as this one does, signs each attempt anew.
 
 use crate::limits::inbound::DIGEST_START_BYTES;
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 
 /// Independent of how the message is cut into chunks.
 #[derive(Default)]

@@ -6,9 +6,9 @@ use super::{Client, ContentFilter, InboundSession, sender_policy};
 use crate::recipients::{Resolved, Sender, machine};
 use mail_core::accounts::Account;
 use mail_core::metrics::Refusal;
-use protocols::address::Address;
-use protocols::smtp::server::Service;
-use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::server::Service;
+use protocols_smtp::{EnhancedCode, Mail, Recipient, Reply};
 
 /// The recipient fits into a transaction of its own (RFC 5321 section 4.5.3.1.10).
 pub(super) const TOO_MANY_RECIPIENTS: EnhancedCode = EnhancedCode::new(4, 5, 3);

@@ -15,7 +15,7 @@ use mail_junk::spam::forwarded::Forwarder;
 use mail_junk::spam::judge::Assessment;
 use mail_junk::spam::sender::Sender;
 use model::directory::view::Target;
-use protocols::address::Address;
+use protocols_base::address::Address;
 use spam::{Cause, Verdict};
 use std::collections::BTreeSet;
 use std::io;

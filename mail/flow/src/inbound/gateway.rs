@@ -5,11 +5,11 @@ use super::envelope::TOO_MANY_RECIPIENTS;
 use crate::limits::inbound::GATEWAY_HOPS_MAX;
 use ipnet::IpNet;
 use mail_core::ip::is_public;
-use protocols::authentication::{Outcome, Results};
-use protocols::mime::fields;
-use protocols::smtp::header_peek::HeaderFacts;
-use protocols::smtp::received_from::Source;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_auth::authentication::{Outcome, Results};
+use protocols_base::mime::fields;
+use protocols_smtp::header_peek::HeaderFacts;
+use protocols_smtp::received_from::Source;
+use protocols_smtp::{EnhancedCode, Reply};
 use std::net::IpAddr;
 
 /// The transaction of a gateway.

@@ -2,7 +2,7 @@
 //! and rarely by its envelope sender.
 
 use crate::limits::{LOGGED_NAME_CHARS_MAX, LOGGED_NAMES_HEADER_BYTES_MAX};
-use protocols::mime::{Address, addresses, fields};
+use protocols_base::mime::{Address, addresses, fields};
 
 /// Both are the sender's claims, and absent until the header section has ended.
 #[derive(Default)]

@@ -53,8 +53,8 @@ use mail_core::directory::Directory;
 use mail_core::metrics::Metrics;
 use mail_logins::sending_rate::SendingRate;
 use model::{BodyRef, MessageId, UnixMillis};
-use protocols::authentication::Results;
-use protocols::smtp::Envelope;
+use protocols_auth::authentication::Results;
+use protocols_smtp::Envelope;
 use std::sync::Arc;
 
 /// What all inbound sessions of a node share.

@@ -7,8 +7,8 @@ use crate::recipients::Resolved;
 use mail_core::accounts::Account;
 use mail_core::trace::{ACCEPTED, REFUSED, TraceEvent};
 use mail_core::{TRACE, ids};
-use protocols::smtp::Reply;
-use protocols::smtp::server::{Abort, Refusal, Service, Stage};
+use protocols_smtp::Reply;
+use protocols_smtp::server::{Abort, Refusal, Service, Stage};
 
 impl<F> InboundSession<F> {
     /// Logs a refusal that the protocol machine reports. Before DATA there is no message, so it gets an id of its own.

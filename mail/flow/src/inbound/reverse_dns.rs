@@ -4,7 +4,7 @@ use crate::limits::inbound::{DNS_LIST_PATIENCE, HOST_NAMES_MAX};
 use cluster::runtime::timeout;
 use futures::future::join_all;
 use mail_core::dns::Resolver;
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 use std::net::IpAddr;
 
 /// The result of the look-up.

@@ -3,9 +3,9 @@
 
 use mail_core::settings::Values;
 use mail_junk::spam::judge::JUNK_SCORE_DEFAULT;
-use protocols::authentication::{Outcome, Results};
-use protocols::dkim::Word;
-use protocols::smtp::header_peek::HeaderFacts;
+use protocols_auth::authentication::{Outcome, Results};
+use protocols_auth::dkim::Word;
+use protocols_smtp::header_peek::HeaderFacts;
 use spam::Verdict;
 use spam::reason::{Cause, Points, Reason};
 
@@ -108,7 +108,7 @@ impl Score {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::authentication::{Dmarc, Policy, Spf};
+    use protocols_auth::authentication::{Dmarc, Policy, Spf};
 
     #[test]
     fn failed_sender_checks_count_once() {

@@ -4,10 +4,10 @@ use super::{Client, Inbound};
 use mail_core::accounts::Account;
 use mail_core::masks;
 use model::directory::send_as::{self, FromCheck};
-use protocols::address::Address;
-use protocols::mime::{ambiguous_from, fields};
-use protocols::smtp::submission::{agents, authors};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_base::address::Address;
+use protocols_base::mime::{ambiguous_from, fields};
+use protocols_smtp::submission::{agents, authors};
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// Why the From field of a user's message is accepted.
 pub enum Authorship {

@@ -16,10 +16,10 @@ use mail_core::ids::{self, SessionId};
 use mail_core::trace::{RECEIVING, TraceEvent};
 use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
-use protocols::mime::CalendarSearch;
-use protocols::smtp::header_peek::HeaderFacts;
-use protocols::smtp::server::{Service, Verdict};
-use protocols::smtp::{EnhancedCode, Envelope, Reply};
+use protocols_base::mime::CalendarSearch;
+use protocols_smtp::header_peek::HeaderFacts;
+use protocols_smtp::server::{Service, Verdict};
+use protocols_smtp::{EnhancedCode, Envelope, Reply};
 use spam::Excerpt;
 use std::io;
 use std::net::IpAddr;
@@ -52,7 +52,7 @@ pub struct InboundSession<F> {
     /// The places of spam traps among the accepted RCPT commands, ascending. They are not in `recipients`.
     pub(super) traps: Vec<usize>,
     /// The envelope sender of the transaction.
-    pub(super) sender: Option<protocols::address::Address>,
+    pub(super) sender: Option<protocols_base::address::Address>,
     /// What the client announced for the message (RFC 1870).
     pub(super) announced_bytes: Option<u64>,
     tarpit: Tarpit,

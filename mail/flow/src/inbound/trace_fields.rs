@@ -3,9 +3,9 @@
 
 use cluster::HEAD_BYTES;
 use mail_core::body::Head;
-use protocols::authentication::{self, Results};
-use protocols::milter::{Change, edit};
-use protocols::mime::with_plain_from;
+use protocols_auth::authentication::{self, Results};
+use protocols_base::mime::with_plain_from;
+use protocols_smtp::milter::{Change, edit};
 use std::io;
 
 /// What of a message is written last.

@@ -11,10 +11,10 @@ use mail_core::body::{BodyWriter, Pieces};
 use mail_core::trace::{REFUSED, TraceEvent};
 use model::directory::view::Target;
 use model::{MessageId, UnixMillis};
-use protocols::jmap::Refused;
-use protocols::milter::edit;
-use protocols::mime::fields;
-use protocols::smtp::{Mail, Reply};
+use protocols_base::mime::fields;
+use protocols_jmap::Refused;
+use protocols_smtp::milter::edit;
+use protocols_smtp::{Mail, Reply};
 
 /// A user's message before it has trace fields. Content filters may change all of it.
 #[derive(Clone)]

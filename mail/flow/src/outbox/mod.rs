@@ -19,12 +19,12 @@ use mail_logins::sending_rate::SendingRate;
 use model::mailbox::row::seconds;
 use model::queue::{HELD, NewQueued};
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
-use protocols::imap::store::StoreError;
-use protocols::jmap::compose::{Composition, Piece};
-use protocols::jmap::{Outgoing, Prepared, Refused};
-use protocols::limits::jmap::SUBMISSION_OVERLAPS_MAX;
-use protocols::smtp::received::{by_http, return_path};
-use protocols::smtp::{Mail, Recipient, Reply};
+use protocols_base::store::StoreError;
+use protocols_jmap::compose::{Composition, Piece};
+use protocols_jmap::limits::jmap::SUBMISSION_OVERLAPS_MAX;
+use protocols_jmap::{Outgoing, Prepared, Refused};
+use protocols_smtp::received::{by_http, return_path};
+use protocols_smtp::{Mail, Recipient, Reply};
 use std::sync::Arc;
 
 /// What it takes to send. Clones share everything.

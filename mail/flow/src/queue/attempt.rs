@@ -10,8 +10,8 @@
 //! meanwhile.
 
 use super::copies::without;
-use super::destinations::{LOCAL, Turn};
 use super::known::Known;
+use super::pacing::destinations::{LOCAL, Turn};
 use super::plan::{attempt, plan};
 use super::result::{Obstacle, RecipientResult};
 use super::sorting::{Sorted, sort};
@@ -28,7 +28,7 @@ use mail_core::dkim::Signatures;
 use mail_core::ids;
 use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_through;
-use mail_core::submissions::SubmissionResults;
+use mail_mailbox::submissions::SubmissionResults;
 use model::queue::QueueCommand;
 use model::{Command, Feature, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use std::io;

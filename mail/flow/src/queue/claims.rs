@@ -1,6 +1,6 @@
 //! How long a node may count on its claim of a queue message.
 
-use super::destinations::LOCAL;
+use super::pacing::destinations::LOCAL;
 use crate::limits::queue::{
     LEASE_MARGIN, LEASE_MS, LEASE_RENEWAL, LOCAL_LEASE_MARGIN, LOCAL_LEASE_MS, LOCAL_LEASE_RENEWAL,
 };

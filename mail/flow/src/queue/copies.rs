@@ -7,7 +7,7 @@ use crate::limits::queue::QUEUE_TROUBLE_WAIT;
 use cluster::runtime::sleep;
 use futures::FutureExt as _;
 use model::queue::row::{Progress, QueueRow};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::borrow::Cow;
 
 impl Worker {

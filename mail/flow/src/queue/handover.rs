@@ -1,13 +1,13 @@
 //! The queue's part in a copy that has waited for a withheld address. Delivery decides where it goes.
 
-use super::notice::envelope_recipient;
+use super::report::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult, Verdict};
 use super::worker::{Job, Worker, body_ref, envelope, local_result};
 use crate::delivery::accept::handover::{Handover, hand_over};
 use crate::recipients::{Policy, WITHHELD, is_archive_copy};
 use crate::scripts::Arrival;
 use cluster::BodyReader;
-use protocols::smtp::{EnhancedCode, Mail, Reply};
+use protocols_smtp::{EnhancedCode, Mail, Reply};
 use std::sync::Arc;
 
 impl Worker {

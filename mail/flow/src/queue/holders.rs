@@ -1,7 +1,7 @@
 //! Follows the accounts that had a queued message's addresses when it was accepted. The next holder of an address gets
 //! neither their mail nor its bounces.
 
-use super::notice::envelope_recipient;
+use super::report::notice::envelope_recipient;
 use crate::recipients::Policy;
 use cluster::limits::CLOCK_STOP_PLAUSIBLE_MS;
 use mail_core::directory::stored_names::{candidates, exists};
@@ -12,7 +12,7 @@ use model::directory::view::{self, NoTarget, Target};
 use model::directory::{domain_aliases, holders, rename};
 use model::queue::row::{Progress, QueueRow};
 use model::{AccountId, Read, ReadError, UnixMillis};
-use protocols::address::Address;
+use protocols_base::address::Address;
 use std::ops::Range;
 
 /// What has become of the account behind an address.
@@ -99,7 +99,7 @@ pub(super) fn sender(
         (Some(Claim::Own(account)), _) | (Some(Claim::Former(account)), None) => account,
         (Some(Claim::Former(_)), Some(Submitter::Living(_, own))) => return Ok(Some(own)),
         (None, Some(Submitter::Living(account, own))) => {
-            let unread = |reply: protocols::smtp::Reply| ReadError(reply.to_string());
+            let unread = |reply: protocols_smtp::Reply| ReadError(reply.to_string());
             let may_use = policy.may_send_as(account, &row.sender).map_err(unread)?
                 || policy.may_relay_mask(account, &row.sender).map_err(unread)?;
             return Ok(Some(if may_use { address } else { own }));
@@ -317,7 +317,7 @@ mod tests {
         let mut row = row("bob@example.net");
         row.recipients[0].original = Some("rfc822;ann@x.org".into());
         row.recipients[0].progress = Progress::PendingThrough("list@z.org".into());
-        assert_eq!(crate::queue::notice::author_domain(&directory, "host.test", &row).unwrap(), "z.org");
+        assert_eq!(crate::queue::report::notice::author_domain(&directory, "host.test", &row).unwrap(), "z.org");
     }
 
     #[test]

@@ -80,7 +80,7 @@ impl Known {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::smtp::Reply;
+    use protocols_smtp::Reply;
 
     fn result(recipient: u32, verdict: Verdict) -> RecipientResult {
         RecipientResult {

@@ -4,8 +4,8 @@ use super::parcel::Parcel;
 use super::result::{Obstacle, RecipientResult};
 use futures::future::BoxFuture;
 use mail_core::directory::routing::{Hop, Relay, RequiredTls, Routing, Rule};
-use protocols::address::Address;
-use protocols::smtp::Reply;
+use protocols_base::address::Address;
+use protocols_smtp::Reply;
 
 /// Where the routing table sends some recipients.
 #[derive(Clone, Debug, PartialEq, Eq)]

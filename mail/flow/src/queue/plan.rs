@@ -143,7 +143,7 @@ mod tests {
     use model::BodyHash;
     use model::queue::deliver_by::ByMode;
     use model::queue::row::{Content, DsnEnvelope, QueueRecipient};
-    use protocols::smtp::{EnhancedCode, Reply};
+    use protocols_smtp::{EnhancedCode, Reply};
 
     const HOUR: u64 = 3_600_000;
     const DAY: u64 = 24 * HOUR;

@@ -9,8 +9,8 @@
 //! X-Original-From: Bob <bob@example.net>
 //! ```
 
-use protocols::address::Address;
-use protocols::mime::{Field, addresses, fields, write};
+use protocols_base::address::Address;
+use protocols_base::mime::{Field, addresses, fields, write};
 use std::collections::BTreeSet;
 
 /// Services check these as they check From. They describe the first author's sending.

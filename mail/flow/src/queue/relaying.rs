@@ -15,9 +15,9 @@ use mail_core::body::beginning;
 use mail_core::directory::routing::{Authors, Provider, Relay, Signing};
 use mail_core::dkim::{Scope, fallback_domain, is_sent_here, local_domain_above};
 use model::ReadError;
-use protocols::address::Address;
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::smtp::submission::authors;
+use protocols_base::address::Address;
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_smtp::submission::authors;
 use std::io;
 use std::sync::Arc;
 

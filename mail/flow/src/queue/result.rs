@@ -1,7 +1,7 @@
 //! What one attempt found out about one recipient, whichever way it was tried. Plain data, no decisions.
 
 use crate::recipients::WITHHELD;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// The state of a recipient after an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,5 @@
 //! Before the first attempt at a held message: cancels it when it was scheduled and its sender has deleted it since.
-//! [`protocols::jmap::scheduled`] decides; this file reads the rows and proposes. What is not cancelled is put on
+//! [`protocols_jmap::scheduled`] decides; this file reads the rows and proposes. What is not cancelled is put on
 //! hold if its account is disabled or removed.
 
 use super::worker::{Job, Worker};
@@ -11,7 +11,7 @@ use mail_core::replication::rules::{by_latest_rules, queue_removal};
 use model::directory::import::was_removed;
 use model::mailbox::MailboxCommand;
 use model::{AccountId, Command, ReadError, Reply};
-use protocols::jmap::scheduled::{Due, due};
+use protocols_jmap::scheduled::{Due, due};
 use std::time::Duration;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;

@@ -3,9 +3,9 @@
 
 use super::Outside;
 use super::attempt::Cut;
-use super::destinations::{LOCAL, Turn};
 use super::look::{self, Asked, Found};
-use super::parked::Parked;
+use super::pacing::destinations::{LOCAL, Turn};
+use super::pacing::parked::Parked;
 use super::sorting::first_destination;
 use super::worker::{Job, Worker};
 use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN, QUEUE_TROUBLE_WAIT, SCHEDULE_AGAIN};
@@ -20,7 +20,7 @@ use model::queue::row::{Lease, QueueRow};
 use model::queue::{QueueCommand, small_body, submitter, view};
 use model::{AccountId, Change, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
 use parking_lot::Mutex;
-use protocols::jmap::delivery_status;
+use protocols_jmap::delivery_status;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};

@@ -1,8 +1,8 @@
 //! Sorts the pending recipients of a queue message by where they lead now: mailboxes here, destinations outside, nowhere.
 
 use super::holders::{self, Holder, since_acceptance};
-use super::notice::envelope_recipient;
 use super::outside::NextHop;
+use super::report::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult};
 use crate::recipients::{LocalTarget, as_written, is_archive_copy, local_targets, rewriting_domain};
 use mail_core::directory::routing::{Action, Pattern, Relay, Routing, Rule};
@@ -11,8 +11,8 @@ use model::directory::domain_of;
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
-use protocols::address::Address;
-use protocols::smtp::{Notify, Recipient};
+use protocols_base::address::Address;
+use protocols_smtp::{Notify, Recipient};
 use std::cell::LazyCell;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashMap, HashSet};

@@ -2,13 +2,13 @@
 //! notices. [`super::attempt`] puts these together. It chooses no message.
 
 use super::attempt::{Cut, unreadable};
-use super::destinations::{Destinations, Turn};
 use super::holders;
-use super::notice::{self, Occasion};
-use super::pace::Feedback;
+use super::pacing::destinations::{Destinations, Turn};
+use super::pacing::pace::Feedback;
 use super::parcel::{Parcel, Surveys};
 use super::plan::{Notice, NoticeKind, Plan};
-use super::report_rows::{operation_of, record_of};
+use super::report::notice::{self, Occasion};
+use super::report::rows::{operation_of, record_of};
 use super::result::{Obstacle, Protection, RecipientResult, Verdict};
 use super::sorting::Group;
 use super::{ClaimTerms, Outside};
@@ -33,9 +33,9 @@ use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{AccountId, BodyRef, Command, GroupId, MessageId, ReadError, Reply as Applied};
-use protocols::address::Address;
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::smtp::{EnhancedCode, Mail, Reply, Return};
+use protocols_base::address::Address;
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_smtp::{EnhancedCode, Mail, Reply, Return};
 use std::future::Future;
 use std::io;
 use std::sync::Arc;
@@ -289,7 +289,7 @@ impl Worker {
         };
         let (mut row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
         let site = (&self.directory, self.hostname.as_str(), now);
-        let targets = super::report_targets::find(site, (job.message, job.submitter), &sender, &body).await?;
+        let targets = super::report::targets::find(site, (job.message, job.submitter), &sender, &body).await?;
         if targets.as_ref().is_some_and(Vec::is_empty) {
             tracing::info!(id = %job.message, "{}", TraceEvent::ReportDropped);
             return Ok(None);
@@ -298,7 +298,7 @@ impl Worker {
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let (directory, operation) = (self.directory.clone(), operation_of(job, &notice, now));
         let record = record_of((job.message, &job.row), &notice, false, now);
-        super::masked::conceal(&mut row, &mut notice);
+        super::report::masked::conceal(&mut row, &mut notice);
         let composed = blocking(move || {
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
             let occasion =

@@ -8,8 +8,8 @@ use mail_core::directory::routing::{Action, Direction, Rule};
 use model::ReadError;
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::QueueRecipient;
-use protocols::address::Address;
-use protocols::smtp::{Notify, OriginalRecipient, Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::{Notify, OriginalRecipient, Recipient, Reply};
 use std::collections::BTreeMap;
 
 /// The address type of a copy's original recipient, which is the archive. No client can give it, since the types in

@@ -5,7 +5,7 @@ use super::Resolved;
 use crate::limits::queue::{ENVELOPE_BYTES_MAX, EXPANDED_RECIPIENTS_MAX};
 use model::directory::view::Target;
 use model::limits::ALIAS_TARGETS_MAX;
-use protocols::smtp::EnhancedCode;
+use protocols_smtp::EnhancedCode;
 use std::collections::HashSet;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
@@ -114,8 +114,8 @@ fn hash(target: &Target) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::address::Address;
-    use protocols::smtp::Recipient;
+    use protocols_base::address::Address;
+    use protocols_smtp::Recipient;
 
     fn list(members: usize, domain: &str) -> Resolved {
         let targets = (0..members).map(|number| Target::Outside(format!("member{number:05}@{domain}"))).collect();

@@ -1,7 +1,7 @@
 //! Defers a recipient that leads only to addresses that a login source withholds: see [`Target::Waiting`].
 
 use model::directory::view::Target;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// Defers a withheld recipient. That may last for days, so nothing else should wait for it.
 pub const WITHHELD: EnhancedCode = EnhancedCode::new(4, 2, 1);
@@ -27,8 +27,8 @@ mod tests {
     use model::directory::row::{Credentials, key};
     use model::memory::MemoryTxn;
     use model::{AccountId, GroupId, Outcome, Read, ReadError, Txn};
-    use protocols::address::Address;
-    use protocols::smtp::Recipient;
+    use protocols_base::address::Address;
+    use protocols_smtp::Recipient;
 
     struct Rows(MemoryTxn);
 

@@ -5,7 +5,7 @@ use model::directory::aliases::{self, Senders};
 use model::directory::view::{self, Expansion, NoTarget, Target, split_subaddress};
 use model::directory::{domain_of, tenants};
 use model::{AccountId, Read, ReadError};
-use protocols::address::Address;
+use protocols_base::address::Address;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -13,8 +13,8 @@ use mail_logins::auth::passwords::keyed;
 use model::directory::view::Target;
 use model::limits::OPERATION_MEMORY_MS;
 use model::{MessageId, ReadError, hex};
-use protocols::mime::fields;
-use protocols::mime::write::field;
+use protocols_base::mime::fields;
+use protocols_base::mime::write::field;
 use std::collections::BTreeSet;
 
 /// Its value is a salt, then the marks.

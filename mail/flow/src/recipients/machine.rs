@@ -6,8 +6,8 @@ use mail_core::directory::normalise_address;
 use mail_core::directory::routing::{Action, Downstream, ROLES};
 use model::ReadError;
 use model::directory::view::{self, NoTarget};
-use protocols::address::Address;
-use protocols::smtp::{Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::{Recipient, Reply};
 
 const LOOPBACK_NAMES: [&str; 2] = ["localhost", "localhost.localdomain"];
 /// Names that every Unix system has, and that mean the postmaster until an account or alias takes them.

@@ -8,8 +8,8 @@ use super::{Policy, Sender, admits};
 use mail_core::directory::normalise_address;
 use model::directory::{aliases, domain_of, groups, tenants, view};
 use model::{AccountId, Read, ReadError};
-use protocols::address::Address;
-use protocols::smtp::Reply;
+use protocols_base::address::Address;
+use protocols_smtp::Reply;
 
 impl Policy<'_> {
     /// The lists as which an account may send without a grant, sorted. Blocks.

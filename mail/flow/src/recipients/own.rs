@@ -7,8 +7,8 @@ use mail_core::directory::{Resolution, normalise_address};
 use model::directory::view::{self, Target};
 use model::directory::{masks, send_as};
 use model::{AccountId, ReadError};
-use protocols::address::Address;
-use protocols::jmap::{AddressKind, OwnAddress};
+use protocols_base::address::Address;
+use protocols_jmap::{AddressKind, OwnAddress};
 use std::collections::BTreeSet;
 
 impl Policy<'_> {

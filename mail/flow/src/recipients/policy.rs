@@ -17,8 +17,8 @@ use model::directory::send_as::{self, FromCheck};
 use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, UnixMillis};
-use protocols::address::Address;
-use protocols::smtp::{EnhancedCode, Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::{EnhancedCode, Recipient, Reply};
 use std::sync::Arc;
 
 /// The directory, and the name of this host, whose postmaster is known.

@@ -5,8 +5,8 @@ use mail_core::directory::routing::Hop;
 use mail_core::directory::{fold, normalise_domain};
 use model::ReadError;
 use model::directory::view::Target;
-use protocols::address::Address;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// The local part that stands for the null sender at a relay that refuses it. Postfix has the same name.
 pub const DOUBLE_BOUNCE: &str = "double-bounce";

@@ -1,12 +1,12 @@
-//! Envelope senders of mail that an alias leads on to another server (`protocols::smtp::srs`). The queue keeps the
+//! Envelope senders of mail that an alias leads on to another server (`protocols_smtp::srs`). The queue keeps the
 //! first sender, who gets its reports; the address is rewritten when the message leaves. All nodes use the same key.
 
 use mail_core::directory::Directory;
 use mail_logins::auth::passwords::keyed;
 use model::directory::registry;
 use model::{ReadError, UnixMillis, hex};
-use protocols::address::Address;
-use protocols::smtp::srs::{Forged, Rewriter, is_rewritten};
+use protocols_base::address::Address;
+use protocols_smtp::srs::{Forged, Rewriter, is_rewritten};
 
 /// The domain of the alias or account that forwards a message; the default domain if none does, as for an archive copy.
 ///

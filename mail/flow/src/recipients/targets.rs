@@ -5,8 +5,8 @@ use mail_core::masks::Masked;
 use mail_core::trace::TraceEvent;
 use model::directory::view::Target;
 use model::{AccountId, BodyRef, MessageId};
-use protocols::address::Address;
-use protocols::smtp::Recipient;
+use protocols_base::address::Address;
+use protocols_smtp::Recipient;
 
 /// A recipient and the places its address leads to, at least one.
 #[derive(Clone, Debug)]

@@ -5,9 +5,9 @@ use super::tables::Day;
 use cluster::Clock;
 use model::ReadError;
 use parking_lot::Mutex;
-use protocols::authentication::{Policy, Results};
-use protocols::reports::dmarc::Row;
-use protocols::reports::tls::{self, Failure};
+use protocols_auth::authentication::{Policy, Results};
+use protocols_auth::reports::dmarc::Row;
+use protocols_auth::reports::tls::{self, Failure};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -93,7 +93,7 @@ impl Counts {
 mod tests {
     use super::*;
     use model::UnixMillis;
-    use protocols::reports::tls::PolicyKind;
+    use protocols_auth::reports::tls::PolicyKind;
     use std::sync::atomic::{AtomicU64, Ordering};
 
     struct Settable(AtomicU64);

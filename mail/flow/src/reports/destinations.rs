@@ -2,8 +2,8 @@
 
 use futures::future::join_all;
 use mail_core::dns::Resolver;
-use protocols::authentication::{Answer, Answers, Question, organization_of, permits_reports};
-use protocols::reports::{Destination, Way, destinations, tls_destinations};
+use protocols_auth::authentication::{Answer, Answers, Question, organization_of, permits_reports};
+use protocols_auth::reports::{Destination, Way, destinations, tls_destinations};
 
 /// Where reports on sessions with the hosts of a domain go (RFC 8460 section 3).
 pub async fn of_sessions(dns: &dyn Resolver, domain: &str) -> Vec<Destination> {

@@ -3,7 +3,7 @@
 
 use crate::limits::reports::{REPORTS_DELAY, REPORTS_SLICE, REPORTS_SLICES};
 use model::UnixMillis;
-use protocols::reports::{Kind, Period};
+use protocols_auth::reports::{Kind, Period};
 use sha2::{Digest, Sha256};
 
 const DAY_MS: UnixMillis = 24 * 3600 * 1000;

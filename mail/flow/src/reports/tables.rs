@@ -2,9 +2,9 @@
 
 use super::schedule;
 use crate::limits::reports::{REPORTED_BYTES_MAX, REPORTED_DOMAIN_BYTES_MAX, REPORTS_ANSWER_BYTES_MAX};
-use protocols::authentication::{Feedback, Published};
-use protocols::reports::dmarc::Row;
-use protocols::reports::tls::{Failure, Policy, Sessions};
+use protocols_auth::authentication::{Feedback, Published};
+use protocols_auth::reports::dmarc::Row;
+use protocols_auth::reports::tls::{Failure, Policy, Sessions};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -147,7 +147,7 @@ fn part<T: Clone>(table: &Table<T>, slice: u64) -> Table<T> {
 mod tests {
     use super::*;
     use crate::limits::reports::REPORTS_SLICES;
-    use protocols::reports::tls::{Fault, PolicyKind};
+    use protocols_auth::reports::tls::{Fault, PolicyKind};
 
     fn policy(domain: &str) -> Policy {
         Policy { kind: PolicyKind::None, domain: domain.into(), texts: Vec::new(), hosts: Vec::new() }

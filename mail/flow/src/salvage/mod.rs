@@ -33,7 +33,7 @@ use model::queue::QueueCommand;
 use model::queue::row::{Progress, QueueRecipient};
 use model::salvage::{Lost, Owner, settles_row, spare_operation, split_mark};
 use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
-use protocols::jmap::scheduled;
+use protocols_jmap::scheduled;
 use std::collections::BTreeSet;
 use storage::salvage::Record;
 

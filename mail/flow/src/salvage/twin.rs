@@ -4,12 +4,12 @@ use super::{Result, Salvage};
 use crate::limits::{BODY_PIECE_BYTES, TRACE_FIELDS_BYTES_MAX};
 use cluster::runtime::blocking;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::{deliver, twin};
 use model::{MessageId, Read, ReadError};
-use protocols::mime::{ReadAt, fields, read_range};
-use protocols::smtp::received::RECIPIENT_FIELDS;
+use protocols_base::mime::{ReadAt, fields, read_range};
+use protocols_smtp::received::RECIPIENT_FIELDS;
 use std::io;
 
 impl Salvage {

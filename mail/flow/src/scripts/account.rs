@@ -5,14 +5,14 @@ use cluster::runtime::blocking;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Kinds, Query};
 use mail_core::ids;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::{AccountId, Read, ReadError, Reply, hex};
-use protocols::imap::store::StoreError;
-use protocols::limits::jmap::TRIES_MAX;
-use protocols::managesieve::{Script, ScriptError, Scripts};
-use protocols::sieve::compile_new;
+use protocols_base::store::StoreError;
+use protocols_imap::managesieve::{Script, ScriptError, Scripts};
+use protocols_jmap::limits::jmap::TRIES_MAX;
+use protocols_sieve::compile_new;
 use serde::{Deserialize, Serialize};
 
 /// See the module.

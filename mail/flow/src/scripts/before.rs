@@ -7,9 +7,9 @@ use super::refusal::refusal;
 use crate::recipients::LocalTarget;
 use model::mailbox::row::SpecialUse;
 use model::{MessageId, Read, UnixMillis};
-use protocols::mime::ReadAt;
-use protocols::sieve::{Action, Mailbox, Script, run_all};
-use protocols::smtp::{Mail, Reply};
+use protocols_base::mime::ReadAt;
+use protocols_sieve::{Action, Mailbox, Script, run_all};
+use protocols_smtp::{Mail, Reply};
 use std::io;
 
 /// The decision of the script.

@@ -5,8 +5,8 @@ use crate::limits::COMPILED_SCRIPT_BYTES_MAX;
 use model::mailbox::journal::{self, Kind};
 use model::{AccountId, ModSeq, Read, ReadError};
 use parking_lot::Mutex;
-use protocols::jmap::text_id;
-use protocols::sieve::{Script, ScriptError, compile};
+use protocols_jmap::text_id;
+use protocols_sieve::{Script, ScriptError, compile};
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -19,7 +19,7 @@ use mail_core::live::Live;
 use mail_core::optional::Step;
 use mail_junk::spam::digest::is_own_list;
 use mail_mailbox::contacts::ContactIndex;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::directory::registry;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
@@ -27,15 +27,15 @@ use model::mailbox::row::{SpecialUse, seconds};
 use model::mailbox::view::folder_by_name;
 use model::queue::row::Record;
 use model::{AccountId, BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
-use protocols::address::Address;
-use protocols::imap::attributes::system_flag;
-use protocols::limits::sieve::REDIRECTS_DEFAULT;
-use protocols::mime::read_range;
-use protocols::sieve::{
+use protocols_base::address::Address;
+use protocols_base::mime::read_range;
+use protocols_imap::attributes::system_flag;
+use protocols_sieve::limits::sieve::REDIRECTS_DEFAULT;
+use protocols_sieve::{
     Action, Edited, Library, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script,
     ScriptError, Store, run_all,
 };
-use protocols::smtp::{Mail, Reply};
+use protocols_smtp::{Mail, Reply};
 use std::borrow::Cow;
 use std::io;
 use std::sync::Arc;

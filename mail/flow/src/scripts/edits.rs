@@ -5,9 +5,9 @@ use bytes::Bytes;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::{AccountId, ModSeq, Read, ReadError};
-use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
-use protocols::limits::managesieve::SCRIPT_OBJECT_BYTES_MAX;
-use protocols::managesieve::ScriptError;
+use protocols_imap::limits::managesieve::SCRIPT_OBJECT_BYTES_MAX;
+use protocols_imap::managesieve::ScriptError;
+use protocols_jmap::limits::jmap::SIEVE_SCRIPTS_MAX;
 use serde::{Deserialize, Serialize};
 
 /// The scripts of an account in one state.
@@ -111,7 +111,7 @@ fn update(id: &[u8], value: Bytes) -> ObjectChange {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::Reply;
     use model::mailbox::object::ObjectResult;
     use model::mailbox::{MailboxCommand, Rules};

@@ -7,9 +7,9 @@ use mail_core::trace::TraceEvent;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object, objects};
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
-use protocols::jmap::SieveFailure;
-use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
-use protocols::sieve::RunError;
+use protocols_jmap::SieveFailure;
+use protocols_jmap::limits::jmap::SIEVE_SCRIPTS_MAX;
+use protocols_sieve::RunError;
 
 /// A failure of one script.
 #[derive(Clone, Debug, PartialEq)]
@@ -87,7 +87,7 @@ fn is_repeated(known: &SieveFailure, new: &SieveFailure) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::Reply;
     use model::mailbox::object::ObjectResult;
     use model::mailbox::{MailboxCommand, Rules};

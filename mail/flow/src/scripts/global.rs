@@ -7,7 +7,7 @@ use model::ReadError;
 use model::directory::registry;
 use model::directory::view;
 use parking_lot::Mutex;
-use protocols::sieve::{Script, compile};
+use protocols_sieve::{Script, compile};
 use std::sync::Arc;
 
 /// The names of the scripts that run for each message.

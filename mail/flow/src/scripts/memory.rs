@@ -165,7 +165,7 @@ fn write(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::mailbox::{MailboxCommand, Rules};
 
     const DAY: u64 = 86_400_000;

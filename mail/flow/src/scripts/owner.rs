@@ -5,9 +5,9 @@ use super::stored::{StoredScript, scripts};
 use super::targets::stays_here;
 use crate::recipients::Policy;
 use mail_core::masks;
+use mail_mailbox::annotations;
 use mail_mailbox::contacts::{self, ContactIndex};
-use mail_mailbox::mailbox::annotations;
-use mail_mailbox::mailbox::foreign_names::Folders;
+use mail_mailbox::import::foreign_names::Folders;
 use model::directory::registry;
 use model::mailbox::name::{canonical, is_within};
 use model::mailbox::role::imply_snoozed;
@@ -15,12 +15,12 @@ use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::mailbox::view::folder_id;
 use model::{AccountId, FolderId, Read, ReadError};
-use protocols::address::Address;
-use protocols::dav::context::profile;
-use protocols::imap::attributes;
-use protocols::jmap::contacts::each;
-use protocols::jmap::ids::parse_mailbox;
-use protocols::sieve::{Account, Library, Mailbox};
+use protocols_base::address::Address;
+use protocols_dav::context::profile;
+use protocols_imap::attributes;
+use protocols_jmap::contacts::each;
+use protocols_jmap::ids::parse_mailbox;
+use protocols_sieve::{Account, Library, Mailbox};
 use std::io;
 
 /// The account that a message arrives for.
@@ -199,7 +199,7 @@ pub(super) fn special_use(attribute: &str) -> Option<SpecialUse> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::mailbox::MailboxCommand;
 
     #[test]

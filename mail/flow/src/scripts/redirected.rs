@@ -4,9 +4,9 @@ use super::decision::Filters;
 use super::stored::scripts;
 use crate::recipients::LocalTarget;
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
-use protocols::mime::ReadAt;
-use protocols::sieve::{Action, Library, Reach, Redirect, compile, run_all};
-use protocols::smtp::Mail;
+use protocols_base::mime::ReadAt;
+use protocols_sieve::{Action, Library, Reach, Redirect, compile, run_all};
+use protocols_smtp::Mail;
 use std::collections::BTreeSet;
 use std::io;
 

@@ -1,6 +1,6 @@
 //! The SMTP reply of `reject` and `ereject` (RFC 5429 section 2.5). From the queue the sender gets it in a report.
 
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 
 /// Of one line: with its codes it stays below the 512 of RFC 5321 section 4.5.3.1.5.
 const LINE_BYTES_MAX: usize = 400;

@@ -3,7 +3,7 @@
 use model::mailbox::journal::Kind;
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError};
-use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
+use protocols_jmap::limits::jmap::SIEVE_SCRIPTS_MAX;
 use serde::{Deserialize, Serialize};
 
 /// A script of an account.

@@ -5,8 +5,8 @@ use mail_core::directory::Directory;
 use model::directory::view::Target;
 use model::directory::{domain_of, tenants};
 use model::{AccountId, Read, ReadError};
-use protocols::address::Address;
-use protocols::sieve::{Reach, compile};
+use protocols_base::address::Address;
+use protocols_sieve::{Reach, compile};
 use std::collections::BTreeSet;
 
 /// A script of an account, with the recipients of its `redirect` and `notify` commands.

@@ -4,8 +4,8 @@ use chrono::DateTime;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError, UnixMillis};
-use protocols::mime::write::base64_lines;
-use protocols::sieve::{Script, ScriptError, compile};
+use protocols_base::mime::write::base64_lines;
+use protocols_sieve::{Script, ScriptError, compile};
 use serde::Deserialize;
 
 /// What JMAP keeps of it.

@@ -6,9 +6,9 @@ use crate::recipients::LocalTarget;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::folder_by_name;
 use model::{MessageId, Read, ReadError, UnixMillis};
-use protocols::mime::ReadAt;
-use protocols::sieve::{Action, Author, run_for_author};
-use protocols::smtp::Mail;
+use protocols_base::mime::ReadAt;
+use protocols_sieve::{Action, Author, run_for_author};
+use protocols_smtp::Mail;
 use spam::rules::{owned_domain, with_parents};
 use std::io;
 

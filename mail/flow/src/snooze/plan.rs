@@ -11,8 +11,8 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, objects}
 use model::mailbox::row::SpecialUse;
 use model::mailbox::{MailboxCommand, lookup, row, view};
 use model::{AccountId, Flags, FolderId, Read, ReadError, UnixMillis};
-use protocols::jmap::snooze::{Snooze, parse_object_id};
-use protocols::jmap::{reminder, scheduled};
+use protocols_jmap::snooze::{Snooze, parse_object_id};
+use protocols_jmap::{reminder, scheduled};
 use std::collections::BTreeMap;
 
 /// Marks messages that came back (RFC 9979 section 2.13).

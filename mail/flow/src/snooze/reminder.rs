@@ -13,8 +13,8 @@ use model::mailbox::name::{INBOX, is_within};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view;
 use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError};
-use protocols::jmap::reminder::{AWAITING, UNANSWERED};
-use protocols::mime::{Relations, addresses, fields};
+use protocols_base::mime::{Relations, addresses, fields};
+use protocols_jmap::reminder::{AWAITING, UNANSWERED};
 use std::collections::BTreeSet;
 
 /// Reads the beginning of a message; empty if that fails.
@@ -138,14 +138,14 @@ fn authors(head: &[u8]) -> BTreeSet<String> {
 mod tests {
     use super::super::plan::plan;
     use super::*;
-    use mail_mailbox::mailbox::sample::{Sample, body_of};
+    use mail_mailbox::sample::{Sample, body_of};
     use model::Reply;
     use model::mailbox::email_set::EmailChanges;
     use model::mailbox::journal::Kind;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::{MailboxCommand, Rules};
-    use protocols::jmap::reminder::{is_pending, object_id};
-    use protocols::jmap::snooze::Snooze;
+    use protocols_jmap::reminder::{is_pending, object_id};
+    use protocols_jmap::snooze::Snooze;
 
     const UNTIL: u64 = 5_000;
     const SENT: &str = "From: shop@example.org\r\nSubject: Offer\r\nMessage-ID: <1@x>\r\n\r\n";

@@ -14,8 +14,8 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::email_set::EmailResult;
 use model::mailbox::journal::Kind;
 use model::{AccountId, BodyHash, GroupId, Reply, UnixMillis};
-use protocols::imap::store::StoreError;
-use protocols::jmap::AddressKind;
+use protocols_base::store::StoreError;
+use protocols_jmap::AddressKind;
 use std::time::Duration;
 
 /// Serves a shard. Never ends.

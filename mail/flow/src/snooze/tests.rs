@@ -2,7 +2,7 @@
 
 use super::plan::{Plan, plan};
 use crate::limits::snooze::SNOOZE_KEPT_MS;
-use mail_mailbox::mailbox::sample::Sample;
+use mail_mailbox::sample::Sample;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
@@ -10,7 +10,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::view::folder_id;
 use model::mailbox::{MailboxCommand, Rules, lookup, view};
 use model::{BodyHash, Flags, FolderId, Reply, UnixMillis};
-use protocols::jmap::snooze::{Snooze, object_id};
+use protocols_jmap::snooze::{Snooze, object_id};
 
 const UNTIL: UnixMillis = 5_000;
 

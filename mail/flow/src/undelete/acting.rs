@@ -9,7 +9,7 @@ use mail_core::delegation::Query;
 use model::mailbox::journal::Kind;
 use model::mailbox::retained::Item;
 use model::{AccountId, Read, ReadError};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 

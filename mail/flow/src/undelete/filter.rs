@@ -7,7 +7,7 @@ use model::limits::RETAINED_PER_ENTRY_MAX;
 use model::mailbox::name;
 use model::mailbox::retained::{self, Cause, Retained, first_id_at};
 use model::{AccountId, MessageId, OperationId, Read, ReadError};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::{ControlFlow, RangeInclusive};

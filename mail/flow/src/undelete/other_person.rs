@@ -10,8 +10,8 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::mailbox::retained::Item;
-use protocols::imap::store::StoreError;
-use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
+use protocols_base::store::StoreError;
+use protocols_jmap::limits::jmap::SIEVE_SCRIPTS_MAX;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 

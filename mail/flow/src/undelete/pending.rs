@@ -7,7 +7,7 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::retained::{self, Item};
 use model::{AccountId, MessageId, Read, ReadError};
-use protocols::dav::Details;
+use protocols_dav::Details;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -6,7 +6,7 @@ use model::mailbox::email::EmailId;
 use model::mailbox::retained::{Cause, Origin};
 use model::mailbox::{lookup, row};
 use model::{AccountId, BodyHash, FolderId, ModSeq, Read, ReadError, key};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use std::collections::BTreeMap;
 
 /// Nodes of earlier formats reject a cursor with a MODSEQ, and the next page may be requested from any node.
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
     use crate::undelete::filter::Filter;
     use mail_api::undelete::Selection;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::Reply;
     use model::mailbox::{MailboxCommand, Rules};
 

@@ -25,7 +25,7 @@ use mail_core::optional::Step;
 use mail_core::replication::reading::read_until;
 use mail_core::threads::keys_of_stored;
 use mail_core::time::rfc3339;
-use mail_mailbox::mailbox::first_folders::adoption;
+use mail_mailbox::import::first_folders::adoption;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::ObjectResult;
 use model::mailbox::retained::{self, Item, Retained, first_id_at};
@@ -33,8 +33,8 @@ use model::mailbox::thread::ThreadKeys;
 use model::mailbox::{MailboxCommand, row, view};
 use model::txn::{first_in, prefix_end};
 use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, ModSeq, Read, ReadError, Reply, Uid, UidSet, key};
-use protocols::imap::store::StoreError;
-use protocols::mime::{Envelope, header_in_utf8};
+use protocols_base::mime::{Envelope, header_in_utf8};
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -279,7 +279,7 @@ pub fn find(rows: &dyn Read, account: AccountId, folder: FolderId, first: Uid) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
     use model::Reply;
     use model::mailbox::{MailboxCommand, Rules};
 

@@ -14,9 +14,9 @@ use model::mailbox::retained::{Item, Retained};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::{MailboxCommand, lookup, view};
 use model::{AccountId, FolderId, Read, ReadError, Reply, UnixMillis};
-use protocols::imap::store::StoreError;
-use protocols::jmap::reminder::{self, AWAITING};
-use protocols::jmap::snooze::{self, Snooze};
+use protocols_base::store::StoreError;
+use protocols_jmap::reminder::{self, AWAITING};
+use protocols_jmap::snooze::{self, Snooze};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -151,7 +151,7 @@ fn expected(from: &dyn Read, account: AccountId, items: &[Retained]) -> Result<N
 mod tests {
     use super::*;
     use crate::snooze::plan::plan;
-    use mail_mailbox::mailbox::sample::{Sample, body_of};
+    use mail_mailbox::sample::{Sample, body_of};
     use model::MessageId;
     use model::mailbox::{Rules, retained};
     use std::ops::ControlFlow;

@@ -11,7 +11,7 @@ use model::mailbox::row::SpecialUse;
 use model::mailbox::view::FolderView;
 use model::mailbox::{MailboxCommand, view};
 use model::{AccountId, Read, ReadError};
-use protocols::jmap::retention;
+use protocols_base::retention;
 use std::ops::ControlFlow;
 
 /// The cluster's state, as far as it decides.

@@ -1,6 +1,6 @@
 //! Decides which mail expires or is evicted. Only reads: the job `junk-expiry` and delivery propose the commands.
 //!
-//! `protocols::jmap::retention` says which rule a folder has, `schedule` since when, `spared` what stays all the same,
+//! `protocols_base::retention` says which rule a folder has, `schedule` since when, `spared` what stays all the same,
 //! and `removal` how the rest goes.
 
 pub mod batch;
@@ -13,7 +13,7 @@ mod tests;
 
 use crate::spam::SpamFilter;
 use model::Feature;
-use protocols::jmap::retention::Defaults;
+use protocols_base::retention::Defaults;
 
 impl SpamFilter {
     /// The site's settings for expiry, as this node knows them.

@@ -10,7 +10,7 @@ use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view::FolderView;
 use model::mailbox::{MailboxCommand, recovery_floor};
 use model::{AccountId, ModSeq, Read, ReadError, Uid, UnixMillis, codec};
-use protocols::jmap::retention::{self, Defaults, Source};
+use protocols_base::retention::{self, Defaults, Source};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -1,15 +1,15 @@
 //! The messages that neither expire nor are evicted. `docs/guide/expiry.md` gives the reasons.
 
 use crate::spam::digest::announced::{Announced, Notice};
-use mail_mailbox::mailbox::signals::state::{NOT_JUNK, State};
+use mail_mailbox::signals::state::{NOT_JUNK, State};
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::view::FolderView;
 use model::{AccountId, Flags, Read, ReadError, Uid};
-use protocols::jmap::snooze::{self, Snooze};
-use protocols::jmap::{reminder, scheduled};
+use protocols_jmap::snooze::{self, Snooze};
+use protocols_jmap::{reminder, scheduled};
 use std::collections::BTreeSet;
 
 /// Those of one folder, in one state.

@@ -5,7 +5,7 @@ use super::eviction::{self, Terms};
 use super::schedule::{Moment, Schedule};
 use crate::limits::expiry::EXAMINED_PER_BATCH_MAX;
 use crate::spam::digest::announced::Notice;
-use mail_mailbox::mailbox::sample::Sample;
+use mail_mailbox::sample::Sample;
 use model::directory::quota::Usage;
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
@@ -14,8 +14,8 @@ use model::mailbox::row::SpecialUse;
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::{MailboxCommand, Rules, StoreMode, retained, view};
 use model::{BodyHash, Flags, FolderId, Reply, Uid, UidSet};
-use protocols::jmap::retention::{self, Days, Defaults, Selector};
-use protocols::jmap::snooze::{self, Snooze};
+use protocols_base::retention::{self, Days, Defaults, Selector};
+use protocols_jmap::snooze::{self, Snooze};
 
 const DAY_SECONDS: u64 = 86_400;
 

@@ -9,7 +9,7 @@ use mail_core::accounts::Account;
 use mail_core::dns::Resolver;
 use mail_core::optional::Step;
 use model::{AccountId, MessageId};
-use protocols::mime::ReadAt;
+use protocols_base::mime::ReadAt;
 use spam::reason::{Cause, Points};
 use spam::{Excerpt, Features, Reason, Verdict};
 use std::io;

@@ -5,9 +5,9 @@ use super::address_hash;
 use mail_core::directory::{normalise_address, normalise_domain, unquoted};
 use model::directory::domain_of;
 use model::directory::spam::AddressHash;
-use protocols::address::is_at_or_below;
-use protocols::authentication::{Results, field};
-use protocols::mime::fields;
+use protocols_auth::authentication::{Results, field};
+use protocols_base::address::is_at_or_below;
+use protocols_base::mime::fields;
 use spam::Excerpt;
 
 /// The author of a message.

@@ -18,8 +18,8 @@ use mail_core::directory::Directory;
 use mail_core::ids::SessionId;
 use mail_core::settings::{AdminFrom, Settings};
 use model::{AccountId, GroupId};
-use protocols::passkey::Site;
-use protocols::sasl::{Mechanism, typed_password};
+use protocols_base::passkey::Site;
+use protocols_base::sasl::{Mechanism, typed_password};
 use std::net::IpAddr;
 use std::sync::Arc;
 

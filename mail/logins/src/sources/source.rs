@@ -5,7 +5,7 @@ use futures::future::{BoxFuture, ready};
 use mail_api::admin::{AuthStep, Source};
 use model::UnixMillis;
 use parking_lot::Mutex;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use std::net::IpAddr;
 use std::sync::Arc;
 

@@ -73,7 +73,7 @@ fn next_part(rows: &ReadView, bodies: &Bodies, account: AccountId) -> io::Result
     for (uid, hash, _) in waiting.messages {
         let keys = match keys_of_stored(bodies, &hash) {
             // Expunged meanwhile, or lost: a message without keys starts a thread.
-            Err(error) if protocols::mime::is_lost(&error) => Default::default(),
+            Err(error) if protocols_base::mime::is_lost(&error) => Default::default(),
             keys => keys?,
         };
         messages.push((uid, keys));

@@ -4,4 +4,5 @@
 pub mod account_upgrade;
 pub mod reaper;
 pub mod removed_accounts;
+pub mod shard_removal;
 pub mod sharing_hints;

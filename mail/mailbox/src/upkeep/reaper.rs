@@ -1,7 +1,7 @@
 //! Finishes the cleanup that a crash or a change of leader interrupted: deleted folders, abandoned COPYs, expired uploads.
 
-use crate::mailbox::reaper::{reap, repeat};
-use crate::mailbox::undo;
+use crate::reaper::{reap, repeat};
+use crate::undo;
 use cluster::runtime::blocking;
 use mail_core::accounts::Proposer;
 use mail_core::runner::Outcome;
@@ -52,7 +52,7 @@ fn accounts_waiting(from: &dyn Read) -> Result<BTreeSet<AccountId>, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mailbox::sample::Sample;
+    use crate::sample::Sample;
 
     #[test]
     fn accounts_with_garbage_are_found() {

@@ -3,11 +3,12 @@
 
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::REAP_ENTRIES_MAX;
-use crate::mailbox::reaper::next_step;
+use crate::reaper::next_step;
+use crate::upkeep::shard_removal::remove_from_shard;
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
-use mail_core::accounts::{Proposer, remove_from_shard};
+use mail_core::accounts::Proposer;
 use mail_core::ids;
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::rules::by_latest_rules;

@@ -1,11 +1,11 @@
-//! Restores the hints of existing rights ([`crate::mailbox::sharing`]). A restore or a quorum recovery can roll back a
+//! Restores the hints of existing rights ([`crate::sharing`]). A restore or a quorum recovery can roll back a
 //! guest's shard or the directory without the owner's shard. Racing a revocation leaves at most a spare hint.
 //!
 //! A recovery or a cluster's restore restarts the node. Histories diverge only while a node is absent, and meet when it
 //! is back. So a scan follows each change of [`Signs`], and more follow at doubling pauses while other nodes settle.
 //! A salvage can return an account at any time, and calls [`restore_all`].
 
-use crate::mailbox::sharing::{DAV_HINTS, FOLDER_HINTS};
+use crate::sharing::{DAV_HINTS, FOLDER_HINTS};
 use cluster::history::HistoryReport;
 use cluster::runtime::{Instant, blocking};
 use cluster::{Cluster, ReadView};
@@ -16,7 +16,6 @@ use model::mailbox::object;
 use model::mailbox::sharing::{Grantee, acls};
 use model::txn::scan_prefix;
 use model::{AccountId, GroupId, NodeId, Read, ReadError, key};
-use protocols::dav;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -130,7 +129,9 @@ fn grants(rows: &dyn Read) -> Result<Grants, ReadError> {
             found.folders.extend(allowed.map(|grantee| (owner, grantee.clone())));
         }
         for (_, row) in object::objects(rows, owner, Kind::DAV_SHARING, None, usize::MAX)? {
-            found.collections.extend(dav::sharing::readers(&row.value).into_iter().map(|grantee| (owner, grantee)));
+            found
+                .collections
+                .extend(protocols_dav::sharing::readers(&row.value).into_iter().map(|grantee| (owner, grantee)));
         }
     }
     Ok(found)
@@ -139,7 +140,7 @@ fn grants(rows: &dyn Read) -> Result<Grants, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mailbox::sample::Sample;
+    use crate::sample::Sample;
     use bytes::Bytes;
     use model::codec;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};

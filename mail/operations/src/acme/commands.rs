@@ -4,8 +4,8 @@ use super::Acme;
 use super::rows::{Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
 use crate::limits::acme::COMMAND_TRIES_MAX;
-use mail::replication::format::supports;
 use mail_api::admin::{AcmeOptions, AcmeStatus, AdminError, ErrorCode};
+use mail_core::replication::format::supports;
 use model::Feature;
 use model::directory::registry;
 

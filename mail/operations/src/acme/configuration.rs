@@ -1,7 +1,7 @@
 //! The cluster's ACME configuration: its defaults, and how new options change it.
 
-use mail::directory::normalise_address;
 use mail_api::admin::{AcmeOptions, ChallengeKind};
+use mail_core::directory::normalise_address;
 use serde::{Deserialize, Serialize};
 
 const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";

@@ -4,8 +4,8 @@ use super::rows::Progress;
 use super::snapshot::{Common, Role};
 use super::{Acme, Validity};
 use crate::limits::acme::{OUTAGE_FAILURES_MIN, PAGE_NAMES_MAX, WARNINGS_MAX};
-use mail::time::rfc3339;
 use mail_api::admin::{AcmeStatus, AdminError, CertificateItem, CertificateList, CertificateState, LocalCertificate};
+use mail_core::time::rfc3339;
 use model::UnixMillis;
 
 impl Acme {

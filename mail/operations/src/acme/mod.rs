@@ -25,9 +25,9 @@ pub use listing::expiry_warning;
 pub use outside::{Authority, CaError, NameService, OrderStatus, Polled, RenewalWindow, Session};
 pub use rows::{Account, Key, Keys, Validity, keys};
 
+use cluster::live::Live;
 use cluster::{Clock, Cluster};
-use mail::directory::Directory;
-use mail::live::Live;
+use mail_core::directory::Directory;
 use model::directory::registry;
 use model::directory::view;
 use std::sync::Arc;

@@ -9,8 +9,8 @@ use crate::limits::acme::{POLL_INTERVAL_MAX, POLL_INTERVAL_MIN, POLL_RETRY_AFTER
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cluster::runtime::sleep;
-use mail::time::rfc3339;
 use mail_api::admin::ChallengeKind;
+use mail_core::time::rfc3339;
 use model::directory::registry;
 use model::directory::settings::Swap;
 use ring::digest::{SHA256, digest};

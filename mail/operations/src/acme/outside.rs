@@ -4,7 +4,7 @@ use super::{Account, Configuration, Key, Validity};
 use futures::future::BoxFuture;
 use mail_api::admin::{AcmeOptions, ChallengeKind};
 use model::UnixMillis;
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;

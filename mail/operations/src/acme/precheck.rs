@@ -4,8 +4,8 @@ use super::attempt::Attempt;
 use super::rows::{Obstacle, Progress, StoreError, unavailable};
 use super::snapshot::Role;
 use futures::future::join_all;
-use mail::directory::local_domain;
 use mail_api::admin::ChallengeKind;
+use mail_core::directory::local_domain;
 use std::net::IpAddr;
 
 /// The usages that SMTP knows (RFC 7672 section 3.1).

@@ -2,9 +2,9 @@
 //! Types that hold a secret have no `Debug` (I14).
 
 use super::Acme;
-use mail::ids;
-use mail::replication::propose::propose_in_directory;
 use mail_api::admin::ChallengeKind;
+use mail_core::ids;
+use mail_core::replication::propose::propose_in_directory;
 use model::directory::registry::{self, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};

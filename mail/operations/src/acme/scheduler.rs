@@ -6,7 +6,7 @@ use super::timing::{Work, attempt_interval_ms};
 use super::{Acme, CaError};
 use crate::limits::acme::{ATTEMPTS_MAX, NEW_HOST_DELAY_MS, SCHEDULE_INTERVAL};
 use cluster::runtime::{next_beat, sleep, timeout_at};
-use mail::runner::{JobHandle, Runner, Scope};
+use mail_core::runner::{JobHandle, Runner, Scope};
 use model::UnixMillis;
 use std::collections::BTreeMap;
 use tokio::sync::mpsc;

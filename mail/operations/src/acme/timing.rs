@@ -4,7 +4,7 @@ use super::rows::{Backoff, Issued, Progress};
 use super::snapshot::Role;
 use super::{CaError, Configuration, RenewalWindow, Validity};
 use crate::limits::acme::*;
-use mail::time::is_far_ahead;
+use mail_core::time::is_far_ahead;
 use model::UnixMillis;
 use std::net::IpAddr;
 

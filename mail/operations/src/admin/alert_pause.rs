@@ -1,9 +1,9 @@
 //! Ends the pause in which a restore leaves the alerts.
 
 use super::Admin;
-use mail::backup_settings::resuming_alerts;
 use mail_api::admin::AdminError;
 use mail_api::execute;
+use mail_core::backup_settings::resuming_alerts;
 use model::Feature;
 
 execute! { admin: Admin;

@@ -2,11 +2,11 @@
 
 use super::Admin;
 use super::errors::{no_domain, unreadable};
-use mail::directory::{
+use mail_api::admin::{AdminError, GROUP_PREFIX};
+use mail_core::directory::{
     AddressError, Directory, is_single, local_domain, normalise_address, normalise_domain, normalise_target,
     parse_new_address, unquoted,
 };
-use mail_api::admin::{AdminError, GROUP_PREFIX};
 use model::AccountId;
 use model::directory::row::AccountRow;
 use model::directory::{groups, view};

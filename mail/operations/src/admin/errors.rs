@@ -1,12 +1,12 @@
 //! Turns refusals and failures of the cluster into errors of admin commands.
 
 use cluster::ProposeError;
-use mail::directory::Directory;
 use mail_api::admin::{AdminError, ErrorCode};
+use mail_core::directory::Directory;
 use model::directory::masks;
 use model::limits::LOCAL_PART_BYTES_MAX;
 use model::{ReadError, Refusal, Reply};
-use protocols::dav::{Error, Name};
+use protocols_dav::{Error, Name};
 
 pub(super) fn no_account() -> AdminError {
     AdminError::not_found("no such account").code(ErrorCode::NoAccount).see("mailnode account list")
@@ -88,14 +88,14 @@ pub(super) async fn blocking<T: Send + 'static>(
 }
 
 /// A shard has failed in the middle of a command that can be repeated.
-pub(super) fn interrupted(error: protocols::StoreError) -> AdminError {
+pub(super) fn interrupted(error: protocols_base::store::StoreError) -> AdminError {
     AdminError::unavailable(format!("not completed ({error})")).remedy("repeat the command")
 }
 
 /// A failure of work on calendars or address books.
 pub fn from_dav(error: Error) -> AdminError {
     match error.status() {
-        _ if error == Error::Unavailable => interrupted(protocols::StoreError::Unavailable),
+        _ if error == Error::Unavailable => interrupted(protocols_base::store::StoreError::Unavailable),
         404 => AdminError::not_found(error.to_string()),
         500 | 503 => AdminError::unavailable(error.to_string()),
         _ if matches!(&error, Error::Precondition { name, .. } if *name == Name::dav("quota-not-exceeded")) => {

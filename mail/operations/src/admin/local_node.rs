@@ -1,12 +1,12 @@
 //! What administration needs from the machine that it runs on: its configuration, listeners, files and DNS.
 
 use super::Admin;
-use super::account_lines::Accounts;
+use super::people::account_lines::Accounts;
 use futures::future::BoxFuture;
-use mail::dns::Resolver;
-use mail::health::{Finding, Findings};
 use mail_api::admin::{Execute, LocalCertificate, VerifyItem, command};
 use mail_api::execute;
+use mail_core::dns::Resolver;
+use mail_core::health::{Finding, Findings};
 
 /// Passes these commands on to the machine, for which [`Admin`] provides the cluster's part of the reply.
 macro_rules! local_commands {

@@ -1,14 +1,16 @@
 //! The way of every admin request: rights, audit, execution, redaction, log.
 
-use super::{Admin, audit, other_names, rights, roles};
+use super::access::roles;
+use super::addresses::other_names;
+use super::{Admin, audit, rights};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::health::lost_quorum;
 use mail_api::admin::{
     AdminCommand, AdminError, AdminReply, AuditItem, Caller, Credential, Descriptor, Effect, ErrorCode, ErrorKind,
     Interface, Place,
 };
+use mail_core::health::lost_quorum;
 
 impl mail_api::AdminService for Admin {
     fn handle(&self, caller: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {

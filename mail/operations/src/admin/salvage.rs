@@ -1,11 +1,12 @@
 //! Mail of another history: taking it from a data directory, and deciding whose it is (I19).
 
-use super::{Admin, accounts};
+use super::Admin;
+use super::people::accounts;
 use cluster::{SalvageError, Salvaged};
-use mail::accounts::Account;
-use mail::salvage::{QUEUE, assign, waiting};
 use mail_api::admin::{AdminError, SetAsideItem};
 use mail_api::execute;
+use mail_core::accounts::Account;
+use mail_flow::salvage::{QUEUE, assign, waiting};
 use model::NodeId;
 use std::io;
 use std::path::PathBuf;

@@ -2,9 +2,9 @@
 
 use super::Admin;
 use super::arguments::domain;
-use mail::directory::routing::{Pattern, relay_name};
 use mail_api::admin::{AdminError, SendingLimitChange, SendingLimitItem};
 use mail_api::execute;
+use mail_core::directory::routing::{Pattern, relay_name};
 use model::directory::row::SettingValue;
 use model::directory::sending::{
     CONNECTIONS_DEFAULT, EXCHANGE_PREFIX, SendingLimit, SendingLimits, as_source, setting, visit,

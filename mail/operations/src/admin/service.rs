@@ -1,29 +1,29 @@
 //! What the admin commands share. Each module executes its own, through [`mail_api::execute!`].
 
 use super::LocalNode;
-use super::account_import::ShardCounts;
 use super::console::ConsoleState;
 use super::effects::Rehearsal;
 use super::errors::{accepted, blocking, unavailable, unreadable};
 use super::paging::fitting;
+use super::people::account_import::ShardCounts;
 use crate::acme::Acme;
 use crate::backup::Backup;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use cluster::{Clock, Cluster};
-use mail::accounts::Account;
-use mail::auth::passkeys::Passkeys;
-use mail::auth::passwords::Passwords;
-use mail::delivery::Delivery;
-use mail::directory::{Directory, claims, references};
-use mail::dkim::KeyManager;
-use mail::ids;
-use mail::mailbox::Mailboxes;
-use mail::replication::format::supports;
-use mail::replication::propose::propose_until;
-use mail::settings::Settings;
-use mail::sources::Sources;
-use mail::spam::SpamFilter;
 use mail_api::admin::{AdminError, ErrorCode, Note};
+use mail_core::accounts::Account;
+use mail_core::directory::{Directory, claims, references};
+use mail_core::dkim::KeyManager;
+use mail_core::ids;
+use mail_core::replication::format::supports;
+use mail_core::replication::propose::propose_until;
+use mail_core::settings::Settings;
+use mail_flow::delivery::Delivery;
+use mail_junk::spam::SpamFilter;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_logins::auth::passwords::Passwords;
+use mail_logins::sources::Sources;
+use mail_mailbox::Mailboxes;
 use model::directory::DirectoryCommand;
 use model::directory::registry::SettingKey;
 use model::directory::row::SettingValue;
@@ -137,7 +137,7 @@ impl Admin {
         self.services.directory.forget_answers();
         let reply = reply?;
         if reply == Reply::Refused(Refusal::Capped) {
-            return Err(super::tenants::capped(self, command).await);
+            return Err(super::hosting::tenants::capped(self, command).await);
         }
         if !matches!(reply, Reply::Refused(_)) && !self.is_rehearsal() {
             for note in &inherited {

@@ -1,21 +1,21 @@
 //! Global Sieve scripts, and those of accounts with their failures.
 
 use super::Admin;
-use super::accounts::{existing, owner};
 use super::errors::{about, interrupted, transient, unreadable};
-use mail::accounts::Account;
-use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
-use mail::scripts::targets::{self, ScriptTargets};
-use mail::scripts::{AccountScripts, stored};
-use mail::time::rfc3339;
-use mail::units::size_text;
+use super::people::accounts::{existing, owner};
 use mail_api::admin::{AdminError, SieveFailureItem, UserScriptItem, UserScriptText};
 use mail_api::execute;
+use mail_core::accounts::Account;
+use mail_core::time::rfc3339;
+use mail_core::units::size_text;
+use mail_flow::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
+use mail_flow::scripts::targets::{self, ScriptTargets};
+use mail_flow::scripts::{AccountScripts, stored};
 use model::directory::row::SettingValue;
 use model::directory::{DirectoryCommand, registry};
-use protocols::jmap::{SieveFailure, failures as latest};
-use protocols::managesieve::Scripts;
-use protocols::sieve::compile_new;
+use protocols_imap::managesieve::Scripts;
+use protocols_jmap::{SieveFailure, failures as latest};
+use protocols_sieve::compile_new;
 use std::collections::BTreeMap;
 
 /// The longest name, in bytes.

@@ -1,27 +1,29 @@
 //! Undelete for administrators, who alone can reach the mail of removed accounts.
 
+use super::Admin;
+use super::addresses::other_names;
 use super::arguments::address;
-use super::departures::not_returned;
 use super::effects::Watch;
 use super::errors::{blocking, no_leader, transient, unavailable, unreadable};
 use super::paging::fitting;
-use super::{Admin, accounts, other_names, withheld};
+use super::people::departures::not_returned;
+use super::people::{accounts, withheld};
 use crate::backup::DryRun;
 use crate::limits::undelete::RETENTION_SECONDS_MAX;
-use mail::accounts::{Account, Proposer};
-use mail::time::rfc3339;
-use mail::undelete::DeletedMail;
-use mail::undelete::EarlyErasure;
-use mail::units::count;
 use mail_api::admin::{AddressChange, AdminError, Caller, ChangeReport, Note};
 use mail_api::execute;
 use mail_api::undelete::{AddressOwners, DeletedPage, RetainedAccount, Selection, UndeleteAction};
+use mail_core::accounts::{Account, Proposer};
+use mail_core::time::rfc3339;
+use mail_core::units::count;
+use mail_flow::undelete::DeletedMail;
+use mail_flow::undelete::EarlyErasure;
 use model::directory::inventory::departure;
 use model::directory::registry;
 use model::directory::undelete::{self, Retired};
 use model::directory::{DirectoryCommand, domain_aliases, holders, masks, view};
 use model::{AccountId, Feature, Read, ReadError};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 
 execute! { admin: Admin, caller: Caller;
     Undelete { address, removed, selection, action } => {
@@ -221,7 +223,7 @@ async fn add_account(
         return Err(withheld::refusal(new).remedy("name an unused address with --into"));
     }
     if address(admin, new)? != old.address {
-        super::reuse::check(admin, caller, &address(admin, new)?).await?;
+        super::people::reuse::check(admin, caller, &address(admin, new)?).await?;
     }
     // Under another address the account gets no aliases or lists.
     if address(admin, new)? == old.address && is_unused(admin, new)? {
@@ -291,7 +293,7 @@ async fn take_place(admin: &Admin, caller: &Caller, old: &Retired, name: &str) -
         return Ok(());
     }
     recreate(admin, old, &new).await?;
-    super::departures::come_back(admin, caller, (old.account, new.id), &new.address).await?;
+    super::people::departures::come_back(admin, caller, (old.account, new.id), &new.address).await?;
     mark(admin, old, false).await
 }
 

@@ -8,8 +8,8 @@ use crate::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
 use cluster::DiskCondition;
 use cluster::runtime::{Instant, beat};
 use futures::FutureExt;
-use mail::health::{bounded, lost_quorum};
-use mail::runner::JobHandle;
+use mail_core::health::{bounded, lost_quorum};
+use mail_core::runner::JobHandle;
 use model::GroupId;
 
 impl Alerts {
@@ -21,7 +21,7 @@ impl Alerts {
         loop {
             beat(TICK).await;
             // A hung disk must not hold up the alert about itself.
-            if !mail::health::is_disk_hung(&self.cluster) {
+            if !mail_core::health::is_disk_hung(&self.cluster) {
                 is_paused = self.is_paused();
             }
             if is_paused {

@@ -3,11 +3,11 @@
 use super::Alerts;
 use super::state::{Alert, Kind, Notification, Problem, State};
 use futures::future::BoxFuture;
-use mail::health::{Finding, Kind as Found, Level, is_disk_hung};
-use mail::recipients::Policy;
-use mail::time::rfc3339;
 use mail_api::admin::{AdminError, AlertItem, AlertList, AlertTestItem};
-use protocols::address::Address;
+use mail_core::health::{Finding, Kind as Found, Level, is_disk_hung};
+use mail_core::time::rfc3339;
+use mail_flow::recipients::Policy;
+use protocols_base::address::Address;
 
 impl Alerts {
     /// The open alerts, and where notifications go.

@@ -4,8 +4,8 @@ use super::monitor::ANY_SUBJECT;
 use super::{Alerts, Kind, Observation, Problem, Sensor};
 use crate::admin::Admin;
 use futures::future::BoxFuture;
-use mail::health::{Findings, Kind as Found, Level};
-use mail::time::rfc3339;
+use mail_core::health::{Findings, Kind as Found, Level};
+use mail_core::time::rfc3339;
 use std::sync::Arc;
 
 /// The subject of alerts that concern no single node.
@@ -133,8 +133,8 @@ mod tests {
     use super::super::state::State;
     use super::*;
     use cluster::runtime::Instant;
-    use mail::health::Finding;
     use mail_api::admin::AdminError;
+    use mail_core::health::Finding;
     use std::time::Duration;
 
     const KINDS: &[Kind] = &[Kind::NodeDown, Kind::Job, Kind::LoginSource, Kind::Backup];

@@ -1,11 +1,11 @@
 //! Formats a notification as a mail and as the body of a webhook request.
 
 use super::state::{Notification, Problem};
-use mail::time::rfc3339;
+use mail_core::time::rfc3339;
 use model::{MessageId, UnixMillis};
-use protocols::address::Address;
-use protocols::mime::automatic::notice_header;
-use protocols::mime::write::base64_lines;
+use protocols_base::address::Address;
+use protocols_base::mime::automatic::notice_header;
+use protocols_base::mime::write::base64_lines;
 
 impl Notification {
     pub(super) fn title(&self) -> String {

@@ -23,9 +23,9 @@ pub use state::{Kind, Problem};
 
 use cluster::{Clock, Cluster};
 use futures::future::BoxFuture;
-use mail::delivery::Delivery;
-use mail::directory::Directory;
-use mail::runner::{Runner, Scope};
+use mail_core::directory::Directory;
+use mail_core::runner::{Runner, Scope};
+use mail_flow::delivery::Delivery;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -86,7 +86,7 @@ impl Alerts {
     /// A restored cluster may be a trial, which must not alarm anybody. Problems are still noted, and wait in the outbox.
     fn is_paused(&self) -> bool {
         let row = self.directory.setting(&model::directory::registry::BACKUP);
-        row.ok().flatten().is_some_and(|row| mail::backup_settings::pauses_alerts(&row))
+        row.ok().flatten().is_some_and(|row| mail_core::backup_settings::pauses_alerts(&row))
     }
 
     /// Starts the job that reports when this node cannot write.

@@ -5,7 +5,7 @@ use super::state::{Kind, Problem, State};
 use crate::limits::alerts::{OBSERVATIONS_PER_DELAY, OPEN_PER_KIND_MAX, TICK};
 use cluster::runtime::{Instant, beat};
 use futures::future::BoxFuture;
-use mail::runner::{JobHandle, Runner, Scope};
+use mail_core::runner::{JobHandle, Runner, Scope};
 use model::GroupId;
 use std::sync::Arc;
 use std::time::Duration;

@@ -4,18 +4,18 @@
 use super::Alerts;
 use super::state::Notification;
 use crate::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, TICK, WEBHOOK_TIMEOUT};
+use cluster::live::Live;
 use cluster::runtime::{blocking, timeout};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::join_all;
-use mail::delivery::OwnMail;
-use mail::ids;
-use mail::live::Live;
-use mail::recipients::Policy;
-use mail::runner::{Runner, Schedule, Scope};
+use mail_core::ids;
+use mail_core::runner::{Runner, Schedule, Scope};
+use mail_flow::delivery::OwnMail;
+use mail_flow::recipients::Policy;
 use model::OperationId;
 use model::directory::view;
-use protocols::address::{Address, is_at_or_below};
+use protocols_base::address::{Address, is_at_or_below};
 use std::error::Error;
 
 #[derive(Clone, Copy)]

@@ -8,9 +8,9 @@ use crate::doctor::{addresses_of, block_lists, is_needed, is_open, result};
 use crate::limits::alerts::{DELAYS_PER_DNS_ROUND, DOMAINS_PER_OBSERVATION};
 use cluster::runtime::Instant;
 use futures::future::BoxFuture;
-use mail::dns::Resolver;
-use mail::health::RecordFaults;
 use mail_api::admin::{Caller, DnsRecordItem, Severity, command};
+use mail_core::dns::Resolver;
+use mail_core::health::RecordFaults;
 use model::directory::registry;
 use model::directory::settings::Swap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -167,7 +167,7 @@ impl Sensor for BlockListSensor {
             let mut seen = Observation::default();
             // One alert for each list: one that refuses queries must not keep the alert of another open.
             for zone in alerts.host.options().block_lists {
-                let list = mail::inbound::DnsList::new(zone.clone());
+                let list = mail_flow::inbound::DnsList::new(zone.clone());
                 for host in hosts.iter() {
                     let checked = self.check(host, std::slice::from_ref(&zone)).await;
                     seen.add(Kind::BlockList, &format!("{host} on {}", list.name()), checked);

@@ -3,9 +3,9 @@
 
 use super::Alerts;
 use crate::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
-use mail::ids;
-use mail::replication::format::supports;
-use mail::replication::propose::propose_in_directory;
+use mail_core::ids;
+use mail_core::replication::format::supports;
+use mail_core::replication::propose::propose_in_directory;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, registry};
 use model::{Feature, Refusal, Reply, UnixMillis, hex};

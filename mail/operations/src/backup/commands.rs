@@ -11,12 +11,12 @@ use crate::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use cluster::runtime::{blocking_with, timeout};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::backup_settings::{Settings, State};
-use mail::directory::Directory;
-use mail::mailbox::Mailboxes;
 use mail_api::admin::{
     BackupAccess, BackupItem, BackupPruned, BackupReply, BackupSaved, BackupSet, BackupTask, BackupVerified, command,
 };
+use mail_core::backup_settings::{Settings, State};
+use mail_core::directory::Directory;
+use mail_mailbox::Mailboxes;
 use model::{GroupId, UnixMillis};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -204,7 +204,7 @@ impl Backup {
             progress = self.request(settings.generation, false, work).await?;
         }
         Ok(BackupSaved {
-            until: mail::time::rfc3339_millis(progress.checkpoint.unwrap_or_default()),
+            until: mail_core::time::rfc3339_millis(progress.checkpoint.unwrap_or_default()),
             unreadable: progress.groups.values().map(|saved| saved.unreadable).sum(),
         })
     }

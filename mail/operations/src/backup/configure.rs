@@ -6,12 +6,12 @@ use super::service::Backup;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::backup::{KEEP_S, SNAPSHOT_EVERY_S};
 use cluster::runtime::{blocking, blocking_with};
-use mail::backup_settings::{Settings, State};
-use mail::ids;
-use mail::replication::format::supports;
-use mail::replication::propose::propose_in_directory;
-use mail::replication::reading::read_until;
 use mail_api::admin::{BackupAccess, BackupSet, BackupTarget};
+use mail_core::backup_settings::{Settings, State};
+use mail_core::ids;
+use mail_core::replication::format::supports;
+use mail_core::replication::propose::propose_in_directory;
+use mail_core::replication::reading::read_until;
 use model::{Feature, GroupId};
 use std::path::Path;
 

@@ -41,7 +41,7 @@ unavailable_from!(
     cluster::ProposeError,
     cluster::recover::RecoverError,
     cluster::runtime::JoinError,
-    protocols::imap::store::StoreError,
+    protocols_base::store::StoreError,
     tokio::sync::AcquireError
 );
 

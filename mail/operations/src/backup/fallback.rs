@@ -7,7 +7,7 @@ use bytes::Bytes;
 use cluster::runtime::{Waiter, blocking, spawn};
 use futures::StreamExt;
 use futures::stream::{BoxStream, poll_fn};
-use mail::backup_settings::State;
+use mail_core::backup_settings::State;
 use model::{BodyHash, GroupId};
 use std::collections::BTreeSet;
 use std::io;

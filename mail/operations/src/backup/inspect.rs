@@ -5,8 +5,8 @@ use super::format::{
     Catalog, Generation, GroupObjects, History, Kind, Manifest, PackReader, Repository, Rows, SavedGroup, Segment,
 };
 use super::restore::{Replay, describe, each_body};
-use mail::time::rfc3339_millis;
 use mail_api::admin::{BackupGap, BackupItem, BackupSize, BackupVerified};
+use mail_core::time::rfc3339_millis;
 use model::{Txn, codec};
 use storage::rows::Scratch;
 use storage::snapshot::scan;

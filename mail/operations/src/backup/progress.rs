@@ -2,7 +2,7 @@
 //! feeds `status`, checkpoints, and how much log the replicas keep.
 
 use super::format::SavedGroup;
-use mail::time::is_far_ahead;
+use mail_core::time::is_far_ahead;
 use model::{GroupId, UnixMillis};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

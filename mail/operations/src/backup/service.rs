@@ -8,10 +8,10 @@ use super::tasks::Tasks;
 use crate::limits::backup::{LOG_UPLOADS_MAX, SNAPSHOT_UPLOADS_MAX, STALE_MS};
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster};
-use mail::backup_settings::{Settings, State};
-use mail::peer_messages::Broadcast;
-use mail::runner::{Runner, Scope};
 use mail_api::admin::{BackupStatus, BackupTarget};
+use mail_core::backup_settings::{Settings, State};
+use mail_core::peer_messages::Broadcast;
+use mail_core::runner::{Runner, Scope};
 use model::{GroupId, ReadError, UnixMillis, codec};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -112,7 +112,7 @@ impl Backup {
         Ok(Some(BackupStatus {
             target: settings.target.url,
             paused: settings.state == State::Paused,
-            saved_until: progress.saved_until().map(mail::time::rfc3339_millis),
+            saved_until: progress.saved_until().map(mail_core::time::rfc3339_millis),
             age_seconds: age_ms.map(|age| age / 1000),
             every_seconds: settings.every_s,
             keep_seconds: settings.keep_s,

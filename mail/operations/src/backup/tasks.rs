@@ -30,7 +30,7 @@ impl Tasks {
         if running.len() >= COMMANDS_MAX {
             return Err(BackupError::Unavailable(format!("{COMMANDS_MAX} backup commands are running on this node")));
         }
-        let (id, polled) = (u32::from_be_bytes(mail::ids::random()), Arc::new(Notify::new()));
+        let (id, polled) = (u32::from_be_bytes(mail_core::ids::random()), Arc::new(Notify::new()));
         running.insert(id, Task { result: command.shared(), work, polled: polled.clone() });
         let tasks = self.clone();
         spawn(async move {

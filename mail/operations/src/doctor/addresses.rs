@@ -5,12 +5,12 @@ use crate::limits::alerts::LOOKUP_TIMEOUT;
 use cluster::runtime::timeout;
 use futures::future::join_all;
 use futures::join;
-use mail::dns::Resolver;
-use mail::inbound::{DnsList, Listing};
-use mail::ip::is_public;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
-use protocols::authentication::{Answer, Question};
+use mail_core::dns::Resolver;
+use mail_core::ip::is_public;
+use mail_flow::inbound::{DnsList, Listing};
+use protocols_auth::authentication::{Answer, Question};
 use std::net::IpAddr;
 
 async fn look_up(dns: &dyn Resolver, question: Question) -> Answer {

@@ -1,9 +1,9 @@
 //! Finds gateway networks from which strangers could pose as any host, or that have no effect. Pure.
 
 use ipnet::IpNet;
-use mail::ip::has_public;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::Warning;
+use mail_core::ip::has_public;
 use std::net::IpAddr;
 
 const CHECK: &str = "gateways";

@@ -1,13 +1,13 @@
 //! Judges the clock, and shows the findings of a survey as checks. Pure.
 
-use mail::health::{self, Kind, Level};
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
 use mail_api::admin::{Finding, ListenerItem};
+use mail_core::health::{self, Kind, Level};
 use std::net::IpAddr;
 
 /// `is_synchronized` is `None` when the system does not say.
 pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
-    let now = mail::time::rfc3339(now);
+    let now = mail_core::time::rfc3339(now);
     match is_synchronized {
         Some(true) => Finding::ok("clock", format!("{now}, synchronized")),
         Some(false) => {

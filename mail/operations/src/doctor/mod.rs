@@ -16,8 +16,8 @@ pub use records::{address_record, domain, is_needed, is_open, result, to_publish
 pub use trust::{trusted_balancers, trusted_networks};
 
 use futures::future::BoxFuture;
-use mail::dns::Resolver;
 use mail_api::admin::{Finding, Severity};
+use mail_core::dns::Resolver;
 use std::net::IpAddr;
 
 /// The mail server that is probed once the operator accepts outside checks.

@@ -4,9 +4,9 @@ use super::{Network, addresses_of, not_configured};
 use crate::limits::alerts::PROBE_TIMEOUT;
 use cluster::runtime::timeout;
 use futures::future::{BoxFuture, join_all};
-use mail::ip::is_public;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::{Problem, Warning};
+use mail_core::ip::is_public;
 use std::io;
 use std::net::IpAddr;
 

@@ -2,7 +2,7 @@
 
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
 use mail_api::admin::{DnsRecordItem, Finding};
-use protocols::address::is_at_or_below;
+use protocols_base::address::is_at_or_below;
 use std::net::IpAddr;
 
 /// Reserved for examples (RFC 2606 sections 2 and 3), so that nobody can publish records under them.

@@ -1,10 +1,10 @@
 //! Finds trusted networks through which strangers could relay. Pure.
 
 use ipnet::IpNet;
-use mail::health::{self, Kind, Level};
-use mail::ip::has_public;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::Warning;
+use mail_core::health::{self, Kind, Level};
+use mail_core::ip::has_public;
 use std::net::IpAddr;
 
 const CHECK: &str = "relaying";

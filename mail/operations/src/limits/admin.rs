@@ -1,6 +1,6 @@
 //! Bounds of administration.
 
-pub use mail::limits::admin::*;
+pub use mail_core::limits::admin::*;
 
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 //! Bounds of alerts and of `doctor`.
 
-pub use mail::limits::alerts::*;
+pub use mail_core::limits::alerts::*;
 
 use std::time::Duration;
 

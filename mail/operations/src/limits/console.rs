@@ -1,6 +1,6 @@
 //! Bounds of searches, history and table imports.
 
-pub use mail::limits::console::*;
+pub use mail_core::limits::console::*;
 
 use std::time::Duration;
 

@@ -2,7 +2,7 @@
 
 use super::{Pattern, TextIndex};
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
-use mail::replication::index::Index;
+use mail_core::replication::index::Index;
 use model::directory::import::NewAccount;
 use model::directory::rename::Referrer;
 use model::directory::row::{AccountRow, AliasRow, key};

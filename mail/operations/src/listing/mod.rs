@@ -5,5 +5,5 @@ pub mod directory;
 pub mod queue;
 mod text_index;
 
-pub use mail::replication::index::Follower;
+pub use mail_core::replication::index::Follower;
 pub use text_index::{Pattern, TextIndex};

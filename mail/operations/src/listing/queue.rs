@@ -3,9 +3,9 @@
 use super::TextIndex;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use crate::limits::console::ID_DIGITS_MIN;
-use mail::hold_reason::{HoldReason, RelayFault};
-use mail::replication::index::Index;
 use mail_api::admin::QueueState;
+use mail_core::hold_reason::{HoldReason, RelayFault};
+use mail_core::replication::index::Index;
 use model::mailbox::MailboxCommand;
 use model::mailbox::submission::Effect;
 use model::queue::row::QueueRow;

@@ -3,8 +3,8 @@
 use super::origin::Origin;
 use super::{Notes, Wrong, addresses, suspect};
 use crate::table_file::{self, Columns};
-use mail::auth::passwords::foreign;
 use mail_api::admin::ImportItem;
+use mail_logins::auth::passwords::hashes::foreign;
 
 /// `active` and `status` are known because skipping them would enable the accounts that the old server has disabled.
 #[rustfmt::skip]

@@ -14,7 +14,7 @@ mod tests;
 use crate::table_file::encoding_note;
 use crate::text_file::{NOT_EXACT, Text};
 use mail_api::admin::ImportItem;
-use mail_operations::admin::account_lines::{Accounts, Line, Wrong};
+use mail_operations::admin::people::account_lines::{Accounts, Line, Wrong};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 

@@ -1,8 +1,8 @@
 //! Dovecot's passwd-file: `user:password:uid:gid:gecos:home:shell:extra_fields`, where the last six are optional.
 
 use super::{Accounts, Line, Quotas};
-use mail::units;
 use mail_api::admin::ImportItem;
+use mail_core::units;
 use std::collections::BTreeSet;
 
 /// One entry.

@@ -12,7 +12,7 @@ use hyper::{Request, Uri};
 use instant_acme::{BodyWrapper, ExternalAccountKey, NewAccount};
 use mail_operations::acme::{Account, Authority, CaError, Configuration, Key, Session, Validity};
 use parking_lot::Mutex;
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use rcgen::{KeyPair, PublicKeyData};
 use ring::digest::{SHA256, digest};
 use serde::Deserialize;

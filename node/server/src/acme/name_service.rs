@@ -4,7 +4,7 @@ use crate::dns::{Authoritative, Updater};
 use futures::future::BoxFuture;
 use mail_api::admin::AcmeOptions;
 use mail_operations::acme::NameService;
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use std::net::IpAddr;
 
 /// Looks up and updates the records of names that are ordered.

@@ -14,10 +14,10 @@ use crate::outbound::queue::sources::{self, ClusterSources};
 use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
-use mail::directory::routing::RelaySpf;
-use mail_operations::admin::dkim::{items, strings};
+use mail_core::directory::routing::RelaySpf;
+use mail_operations::admin::hosting::dkim::{items, strings};
 use mail_operations::admin::{transient, unreadable};
-use protocols::address::is_at_or_below;
+use protocols_base::address::is_at_or_below;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -87,7 +87,7 @@ pub(super) async fn records(
     let mut records = mail_records(&ascii, &hosts, &sources.missing);
     records.extend(helo_records(&ascii, &hosts, |name| services.directory.is_local_domain(name).unwrap_or_default()));
     for record in &mut records {
-        let name = mail::directory::normalise_domain(record.name.trim_end_matches('.')).unwrap_or_default();
+        let name = mail_core::directory::normalise_domain(record.name.trim_end_matches('.')).unwrap_or_default();
         if record.kind == "TXT" && services.directory.is_local_domain(&name).unwrap_or_default() {
             let directory = services.directory.clone();
             let relays = tokio::task::spawn_blocking(move || directory.relay_spf(&name)).await.map_err(transient)?;

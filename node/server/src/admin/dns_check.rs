@@ -5,10 +5,10 @@ use crate::dns::{Dns, DnsError};
 use crate::limits::DNS_CHECK_PATIENCE;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
-use mail::dkim::public_key;
-use protocols::authentication::{Answer, Answers, Outcome, Question, check_host};
-use protocols::mta_sts::record_id;
-use protocols::tlsa::Tlsa;
+use mail_core::dkim::public_key;
+use protocols_auth::authentication::{Answer, Answers, Outcome, Question, check_host};
+use protocols_auth::mta_sts::record_id;
+use protocols_auth::tlsa::Tlsa;
 use std::net::IpAddr;
 use tokio::time::{Instant, timeout_at};
 

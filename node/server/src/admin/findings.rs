@@ -6,8 +6,8 @@ use crate::limits::BACKLOG_SHOWN_MIN;
 use crate::privileges::DEFAULT_USER;
 use crate::search::Backlog;
 use cluster::runtime::blocking;
-use mail::health::Level::{Notice, Warning};
-use mail::health::{Finding, Findings, Kind, bounded, is_disk_hung};
+use mail_core::health::Level::{Notice, Warning};
+use mail_core::health::{Finding, Findings, Kind, bounded, is_disk_hung};
 use mail_operations::doctor::trusted_balancers;
 use storage::RewriteStatus;
 
@@ -28,7 +28,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
         .forget_clients(|ip| values.trusts(ip) || values.gateway_networks.iter().any(|it| it.contains(&ip)));
     services.streaks.forget_blocks(|hosts, domain| values.routing.avoids_exchanges(hosts, domain));
     all.found.extend(services.streaks.findings(name));
-    all.found.extend(mail::runner::findings(services.runner.jobs(), name));
+    all.found.extend(mail_core::runner::findings(services.runner.jobs(), name));
     all.found.extend(trusted_balancers(name, &values.trusted_networks, &services.config.proxy_protocol_from));
     all.found.extend(services.container_gateway.finding(name));
     all.found.extend(running_as_root(&services.config));
@@ -49,7 +49,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
         )
     });
     let notices = leftovers
-        .chain(mail::undelete::shortage(cluster).map(|_| DISK_IS_LOW.to_owned()))
+        .chain(mail_flow::undelete::shortage(cluster).map(|_| DISK_IS_LOW.to_owned()))
         .chain(rewriting(cluster.store().rewrite_status()))
         .chain(indexing(facts.search.backlog()))
         .chain(extracting(facts.search.backlog_of_documents()));

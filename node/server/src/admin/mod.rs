@@ -26,7 +26,6 @@ mod witness;
 
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
-pub use mail::health::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
     AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimKeyItem, DnsCheckItem,
     DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportFact, ImportItem, ImportOutcome, ImportPlace,
@@ -35,6 +34,7 @@ pub use mail_api::admin::{
     ReportItem, ReportSourceItem, SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem, SieveFailureItem,
     StatusReport, TokenItem, TraceItem, TraceReport, TransferRequest, group_name,
 };
+pub use mail_core::health::fault_tolerance::{ranges, some_of};
 pub use readiness::obstacle;
 pub use server::serve;
 pub use service::{NodeFacts, commands};

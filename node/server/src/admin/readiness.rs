@@ -1,7 +1,7 @@
 //! Whether this node takes mail, for `/readyz` and `status`.
 
 use crate::context::Services;
-use mail::health::Obstacle;
+use mail_core::health::Obstacle;
 
 /// What keeps this node from taking mail now; `None` when it does.
 pub fn obstacle(services: &Services) -> Option<Obstacle> {

@@ -4,7 +4,7 @@
 use super::service::NodeAdmin;
 use super::{AdminError, RepairReport, group_name};
 use cluster::GroupStatus;
-use mail::health::failure_of;
+use mail_core::health::failure_of;
 use mail_operations::admin::transient;
 use model::GroupId;
 use std::io;

@@ -3,10 +3,10 @@
 use super::service::NodeAdmin;
 use super::{AdminError, ReceivedReports, ReportItem, ReportSourceItem};
 use crate::reports::Arrival;
-use mail::time::rfc3339;
 use mail_api::admin::UnreadableReport;
+use mail_core::time::rfc3339;
 use mail_operations::admin::{domain, transient};
-use protocols::reports::{Kind, Source, Summary};
+use protocols_auth::reports::{Kind, Source, Summary};
 
 pub(super) async fn list(admin: &NodeAdmin, about: Option<&str>) -> Result<ReceivedReports, AdminError> {
     // Reports name domains in A-labels.

@@ -8,13 +8,13 @@ use crate::search::SearchIndex;
 use cluster::limits::{QUESTION_TIMEOUT, STATUS_TIMEOUT};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passkeys::Passkeys;
-use mail::delivery::Delivery;
-use mail::health::{Finding, Findings};
-use mail::mailbox::Mailboxes;
 use mail_api::admin::VerifyItem;
 use mail_api::execute;
-use mail_operations::admin::account_lines::Accounts;
+use mail_core::health::{Finding, Findings};
+use mail_flow::delivery::Delivery;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_mailbox::Mailboxes;
+use mail_operations::admin::people::account_lines::Accounts;
 use mail_operations::admin::{Admin, LocalNode};
 use std::sync::Arc;
 use std::time::Instant;
@@ -75,7 +75,7 @@ pub fn commands(
 execute! { node: NodeAdmin, admin: Admin;
     Status => status::report(node, admin).await,
     DnsRecords { domain, check } => {
-        let domain = mail_operations::admin::dkim::local(admin, &domain)?;
+        let domain = mail_operations::admin::hosting::dkim::local(admin, &domain)?;
         dns::records(node, &domain, check).await
     },
     Trace { about } => trace::show(node, &about).await,
@@ -109,7 +109,7 @@ impl LocalNode for NodeAdmin {
         Some(self)
     }
 
-    fn resolver(&self) -> Option<Box<dyn mail::dns::Resolver>> {
+    fn resolver(&self) -> Option<Box<dyn mail_core::dns::Resolver>> {
         Some(Box::new(crate::dns::Dns::configured(self.services.config.dns).ok()?))
     }
 

@@ -4,7 +4,7 @@ use super::service::NodeAdmin;
 use super::{AdminError, TraceItem, TraceReport};
 use crate::observe::trace::way;
 use chrono::{DateTime, SecondsFormat};
-use mail::trace::sentence;
+use mail_core::trace::sentence;
 use mail_operations::admin::transient;
 use serde_json::{Map, Value};
 

@@ -2,8 +2,8 @@
 
 use super::service::NodeAdmin;
 use cluster::scrub::{DamageReport, Finding, LostMessage, Remedy};
-use mail::health::fault_tolerance::groups;
 use mail_api::admin::{DamagedMessage, VerifyItem};
+use mail_core::health::fault_tolerance::groups;
 use std::collections::BTreeMap;
 use std::time::Duration;
 

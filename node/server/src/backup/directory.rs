@@ -26,7 +26,7 @@ impl DirectoryTarget {
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         let (incoming, directory) = (self.root.join(INCOMING), path.parent().unwrap_or(&self.root));
         [&incoming, directory].into_iter().try_for_each(create_durably)?;
-        let temporary = incoming.join(model::hex::encode(&mail::ids::random::<16>()));
+        let temporary = incoming.join(model::hex::encode(&mail_core::ids::random::<16>()));
         let mut file = File::create_new(&temporary)?;
         let written = file.write_all(bytes).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&temporary, path));
         written.inspect_err(|_| drop(fs::remove_file(&temporary)))?;

@@ -3,8 +3,8 @@
 
 use crate::context::Services;
 use cluster::runtime::blocking;
-use mail::health::{Finding, Kind, Level};
-use mail::runner::Outcome;
+use mail_core::health::{Finding, Kind, Level};
+use mail_core::runner::Outcome;
 use std::path::Path;
 
 /// Why a directory does not last.

@@ -3,8 +3,8 @@
 use crate::admin::obstacle;
 use crate::context::Services;
 use crate::metrics::Page;
-use mail::health::Obstacle;
 use mail_api::Health;
+use mail_core::health::Obstacle;
 
 /// See the module.
 pub struct NodeHealth {

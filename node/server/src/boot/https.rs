@@ -8,14 +8,14 @@ use crate::outbound::push::PushKey;
 use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passkeys::Passkeys;
-use mail::auth::{Gate, SingleSignOn};
-use mail::dav_service::{DavBackend, DavServer};
-use mail::jmap::{HostKeys, JmapOptions, JmapService};
-use mail::mailbox::Mailboxes;
-use mail::outbox::Outbox;
+use mail_access::dav_service::{DavBackend, DavServer};
+use mail_access::jmap::{HostKeys, JmapOptions, JmapService};
 use mail_api::AdminAccess;
 use mail_api::mail::{Content, RemoteContent};
+use mail_flow::outbox::Outbox;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_logins::auth::{Gate, SingleSignOn};
+use mail_mailbox::Mailboxes;
 use std::sync::Arc;
 use web::{ApiServices, MailServices};
 
@@ -95,6 +95,6 @@ impl RemoteContent for Remote {
     }
 
     fn owned_domain<'h>(&self, host: &'h str) -> &'h str {
-        mail::spam::owned_domain(host)
+        mail_junk::spam::owned_domain(host)
     }
 }

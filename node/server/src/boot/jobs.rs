@@ -12,16 +12,16 @@ use crate::reports::HttpsPoster;
 use crate::tls::{self, CertificateFiles};
 use crate::watchers::{node_state, replication_progress, revocation};
 use crate::{acme, probes};
+use cluster::live::Live;
 use futures::FutureExt;
-use mail::dav::subscriptions;
-use mail::delivery::Delivery;
-use mail::dkim::Rotation;
-use mail::jobs::{Intervals, Jobs};
-use mail::live::Live;
-use mail::mailbox::Mailboxes;
-use mail::reports::Reporter;
-use mail::runner::Schedule;
-use mail::runner::Scope::Node;
+use mail_core::dkim::Rotation;
+use mail_core::runner::Schedule;
+use mail_core::runner::Scope::Node;
+use mail_flow::dav::subscriptions;
+use mail_flow::delivery::Delivery;
+use mail_flow::jobs::{Intervals, Jobs};
+use mail_flow::reports::Reporter;
+use mail_mailbox::Mailboxes;
 use std::sync::Arc;
 
 /// The jobs that the simulation runs as well.
@@ -65,7 +65,7 @@ pub fn start(
         intervals: Intervals::default(),
     };
     jobs.start(&services.runner);
-    mail::jobs::start_alarms(&services.runner, mailboxes.clone(), services.directory.clone());
+    mail_flow::jobs::start_alarms(&services.runner, mailboxes.clone(), services.directory.clone());
     let feeds = Foreign::new(destinations(services, &config.push_networks)?).map_err(not_started)?;
     subscriptions::start(&services.runner, mailboxes.clone(), Arc::new(feeds));
     services.backup.start(&services.runner);

@@ -49,21 +49,21 @@ use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::ByProposal;
-use mail::auth::logins::Logins;
-use mail::auth::passkeys::Passkeys;
-use mail::auth::passwords::Passwords;
-use mail::directory::{Directory, LocalDirectory};
-use mail::inbound::Greylist;
-use mail::metrics::Metrics;
-use mail::outbox::Outbox;
-use mail::queue::Callout;
-use mail::reports::Counts;
-use mail::sending_rate::SendingRate;
-use mail::settings::Settings;
-use mail::sources::Sources;
-use mail::spam::SpamFilter;
 use mail_api::admin::UnavailableListener;
+use mail_core::directory::{Directory, LocalDirectory};
+use mail_core::metrics::Metrics;
+use mail_core::settings::Settings;
+use mail_flow::inbound::Greylist;
+use mail_flow::outbox::Outbox;
+use mail_flow::queue::Callout;
+use mail_flow::reports::Counts;
+use mail_junk::spam::SpamFilter;
+use mail_logins::auth::ByProposal;
+use mail_logins::auth::logins::Logins;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_logins::auth::passwords::Passwords;
+use mail_logins::sending_rate::SendingRate;
+use mail_logins::sources::Sources;
 use model::directory::view;
 use rustls::RootCertStore;
 use std::io::{self, IsTerminal};
@@ -293,7 +293,7 @@ async fn start_services(
     Ok(Services {
         backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
         spam: SpamFilter::new(cluster.clone(), directory.clone(), settings.clone(), clock.clone(), metrics.clone()),
-        runner: mail::runner::on_node(&cluster, stop.clone()),
+        runner: mail_core::runner::on_node(&cluster, stop.clone()),
         cluster,
         directory,
         passwords,
@@ -307,8 +307,8 @@ async fn start_services(
         config: Arc::clone(config),
         clock,
         metrics,
-        outages: mail::health::Outages::default(),
-        streaks: mail::health::Streaks::default(),
+        outages: mail_core::health::Outages::default(),
+        streaks: mail_core::health::Streaks::default(),
         container_gateway: tokio::task::spawn_blocking(ContainerGateway::find).await.unwrap_or_default(),
         gate: Gate::new(stop.clone()),
         stop,
@@ -326,7 +326,7 @@ struct Running {
     /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
     last: CancellationToken,
     /// The work of other nodes is served while this lives.
-    _kinds: Vec<mail::delegation::Kinds>,
+    _kinds: Vec<mail_core::delegation::Kinds>,
 }
 
 /// Where the node is to be reached.
@@ -362,7 +362,7 @@ async fn serve(
     let callout = Callout::new(services.directory.clone(), outbound.outside.clone());
     let protocols::Started { specs, delivery, mailboxes, search } =
         protocols::start(services, &sockets, callout).await?;
-    let mut kinds = mail::served::kinds(&mailboxes);
+    let mut kinds = mail_access::served::kinds(&mailboxes);
     services.spam.add_kinds(&mut kinds);
     Transfers::add_kinds(&mut kinds);
     let network = Network::start(specs, options).await?;
@@ -377,7 +377,7 @@ async fn serve(
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let (sending, filters) = (services.sending.clone(), Some(protocols::submission_filters(services)));
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending, filters };
-    let kinds = vec![kinds, mail::jmap::kinds(&mailboxes, &outbox)];
+    let kinds = vec![kinds, mail_access::jmap::kinds(&mailboxes, &outbox)];
     let policies = outbound.policies.clone();
     broadcast::hear(services, policies.clone());
     let own_policy = OwnPolicy {

@@ -6,10 +6,10 @@ use crate::context::Services;
 use crate::http_client::{Destinations, Foreign};
 use crate::outbound::push::{HttpPush, PushKey};
 use ipnet::IpNet;
-use mail::auth::ByProposal;
-use mail::jmap::push::Pusher;
-use mail::mailbox::Mailboxes;
-use mail::runner::Scope;
+use mail_access::jmap::push::Pusher;
+use mail_core::runner::Scope;
+use mail_logins::auth::ByProposal;
+use mail_mailbox::Mailboxes;
 use std::sync::Arc;
 
 /// Pushes until the node stops. Gives the key that clients are told.

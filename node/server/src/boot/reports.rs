@@ -4,8 +4,8 @@ use crate::context::Services;
 use crate::limits::REPORTS_SAVE_INTERVAL;
 use crate::state_file;
 use futures::FutureExt;
-use mail::reports::Counts;
-use mail::runner::{Outcome, Schedule, Scope};
+use mail_core::runner::{Outcome, Schedule, Scope};
+use mail_flow::reports::Counts;
 use std::io;
 use std::path::PathBuf;
 

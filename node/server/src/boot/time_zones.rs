@@ -1,6 +1,6 @@
 //! Installs the system's time zones if they are newer than the bundled ones, so that a change of law needs no release.
 
-use protocols::ical::zone;
+use protocols_ical::zone;
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};

@@ -12,11 +12,11 @@ use crate::net::{Balancers, Incoming, Permits};
 use crate::observe::trace;
 use crate::search::SearchIndex;
 use crate::spool::Spool;
-use mail::accounts::Proposer;
-use mail::auth::passkeys::Passkeys;
-use mail::body::Pieces;
-use mail::delivery::Delivery;
-use mail::mailbox::Mailboxes;
+use mail_core::accounts::Proposer;
+use mail_core::body::Pieces;
+use mail_flow::delivery::Delivery;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_mailbox::Mailboxes;
 use mail_operations::admin::Admin;
 use std::io;
 use std::path::Path;
@@ -89,7 +89,7 @@ pub(super) async fn serve(services: &Services, bound: Bound, started: Instant) -
         let incoming = Incoming::new(listener, Balancers::new(balancers));
         tokio::spawn(web::serve(incoming, endpoints, health.clone(), None, last.clone().cancelled_owned()));
     }
-    mail::jobs::start_on_witness(&services.runner, &proposer);
+    mail_flow::jobs::start_on_witness(&services.runner, &proposer);
     jobs::watch_replicas(services);
     let unavailable = sockets.unavailable;
     Ok(Running { mail: None, admin: commands, restart, listeners, unavailable, last, _kinds: Vec::new() })

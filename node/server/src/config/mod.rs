@@ -20,7 +20,7 @@ pub use defaults::{SERVICE_DATA, domain as default_domain, hostname as default_h
 pub use environment::unknown_variables;
 pub use file::{FileError, read_shared};
 pub use listeners::{Service, services};
-pub use mail::settings::filter::{FilterAddress, OnFailure, Place};
+pub use mail_core::settings::filter::{FilterAddress, OnFailure, Place};
 pub use parse::{HostPort, LogFormat, Token};
 pub use secrets::login_item;
 pub use settings::Settings;
@@ -30,8 +30,8 @@ pub use witness::starts_as_witness;
 
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
-use mail::settings::Overrides;
 use mail_api::admin::HostnameChange;
+use mail_core::settings::Overrides;
 use secrets::token_in;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -57,7 +57,7 @@ pub struct Config {
     pub listeners: BTreeMap<Service, Vec<SocketAddr>>,
     /// The services whose addresses the operator has set.
     pub configured_listeners: BTreeSet<Service>,
-    /// This node's own values for settings of the cluster. Those in force are in [`mail::settings::Settings`].
+    /// This node's own values for settings of the cluster. Those in force are in [`mail_core::settings::Settings`].
     pub overrides: Overrides,
     /// Where connections to other mail hosts come from; one address of a family at most.
     pub source_addresses: Vec<IpAddr>,
@@ -289,8 +289,8 @@ pub fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
 mod tests {
     use super::*;
     use clap::Parser;
-    use mail::directory::routing::{Hop, Routing};
-    use protocols::sasl::Password;
+    use mail_core::directory::routing::{Hop, Routing};
+    use protocols_base::sasl::Password;
 
     #[derive(clap::Parser)]
     struct Line {
@@ -303,7 +303,7 @@ mod tests {
     }
 
     fn routing_of(config: &Config) -> std::sync::Arc<Routing> {
-        mail::settings::Values::checked(&config.overrides.over(&BTreeMap::new())).unwrap().routing
+        mail_core::settings::Values::checked(&config.overrides.over(&BTreeMap::new())).unwrap().routing
     }
 
     fn login_for(config: &Config, recipient: &str) -> Option<(String, Password)> {

@@ -1,9 +1,9 @@
 //! Parsers of single values, the same for flags, environment and file. Errors say what is expected.
 
-pub use mail::settings::parse::{HostPort, address, boolean, host_port, hostname, mail_address, network, zone};
+pub use mail_core::settings::parse::{HostPort, address, boolean, host_port, hostname, mail_address, network, zone};
 
 use super::suggest;
-use mail::directory::{local_domain, normalise_domain};
+use mail_core::directory::{local_domain, normalise_domain};
 use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -87,7 +87,7 @@ pub(super) fn port_offset(text: &str) -> Result<u16, String> {
 }
 
 pub(super) fn scrub_interval(text: &str) -> Result<Duration, String> {
-    let interval = if text == "never" { Some(Duration::MAX) } else { mail::units::duration(text) };
+    let interval = if text == "never" { Some(Duration::MAX) } else { mail_core::units::duration(text) };
     let interval = interval.filter(|interval| interval.as_secs() > 0);
     interval.ok_or_else(|| "expected a duration such as 7d or 90d, or \"never\"".to_owned())
 }

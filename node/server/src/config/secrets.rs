@@ -2,7 +2,7 @@
 
 use super::{ConfigError, Token, parse};
 use crate::text_file::{self, Text};
-use mail::directory::routing::OauthClient;
+use mail_core::directory::routing::OauthClient;
 use std::io;
 use std::path::PathBuf;
 

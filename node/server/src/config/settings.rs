@@ -6,7 +6,7 @@ use super::parse::{self, HostPort, LogFormat, Token};
 use super::shared::SharedFlags;
 use crate::terminal::Destructive;
 use ipnet::IpNet;
-use mail::settings::section::{CLUSTER, INBOUND, OUTBOUND, STORAGE, TLS};
+use mail_core::settings::section::{CLUSTER, INBOUND, OUTBOUND, STORAGE, TLS};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;

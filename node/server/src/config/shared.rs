@@ -5,8 +5,8 @@ use super::suggest::did_you_mean;
 use super::{ConfigError, file, parse};
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use mail::settings::{Definition, Kind, Overrides, TABLE, Values, find};
 use mail_api::admin::{SECRET_MASK, SettingSource, SettingTexts};
+use mail_core::settings::{Definition, Kind, Overrides, TABLE, Values, find};
 use std::path::Path;
 use std::sync::LazyLock;
 

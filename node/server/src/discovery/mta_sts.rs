@@ -2,7 +2,7 @@
 //! that the hosts of this cluster take mail under TLS alone, so it is shown only where that holds.
 
 use crate::tls::Tls;
-use mail::directory::Directory;
+use mail_core::directory::Directory;
 use model::directory::view;
 use model::{ReadError, hex};
 use ring::digest::{SHA256, digest};
@@ -65,7 +65,7 @@ pub fn record(hosts: &[String]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::mta_sts::{Mode, Policy, record_id};
+    use protocols_auth::mta_sts::{Mode, Policy, record_id};
 
     #[test]
     fn others_can_read_the_policy_and_its_record() {

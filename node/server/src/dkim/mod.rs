@@ -1,10 +1,10 @@
-//! Generates private DKIM keys from the system's randomness. `mail::dkim` stores them and signs.
+//! Generates private DKIM keys from the system's randomness. `mail_core::dkim` stores them and signs.
 
 mod rsa;
 
 use crate::context::Services;
-use mail::dkim::{KeyGenerator, KeyManager};
-use protocols::dkim::Algorithm;
+use mail_core::dkim::{KeyGenerator, KeyManager};
+use protocols_auth::dkim::Algorithm;
 use std::sync::Arc;
 
 /// Generates real keys.
@@ -13,7 +13,7 @@ pub struct SystemKeyGenerator;
 impl KeyGenerator for SystemKeyGenerator {
     fn private_key(&self, algorithm: Algorithm) -> Result<Vec<u8>, String> {
         match algorithm {
-            Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
+            Algorithm::Ed25519Sha256 => Ok(mail_core::ids::random::<32>().to_vec()),
             Algorithm::RsaSha256 => {
                 rsa::private_key().map_err(|error| format!("failed to generate an RSA key: {error}"))
             }

@@ -15,7 +15,7 @@ pub fn private_key() -> rsa::Result<Vec<u8>> {
 mod tests {
     use super::*;
     use num_bigint::BigUint;
-    use protocols::dkim::{Algorithm, SigningKey};
+    use protocols_auth::dkim::{Algorithm, SigningKey};
     use rsa::pkcs1::RsaPrivateKeyRef;
     use rsa::pkcs1::der::Decode as _;
 

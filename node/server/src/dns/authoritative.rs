@@ -6,7 +6,7 @@ use crate::limits::acme::{ALIASES_MAX, DIRECT_QUERY_TIMEOUT, DIRECT_QUERY_TRIES_
 use futures::future::join_all;
 use hickory_resolver::proto::op::{Message, Query, ResponseCode};
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use tokio::net::UdpSocket;

@@ -5,7 +5,7 @@ use super::name_servers::NameServers;
 use super::{DnsError, name, plain};
 use crate::limits::{DNS_ALIASES_MAX, DNS_TIMEOUT, DNSSEC_RETRY_WAIT, DNSSEC_TROUBLE_WAIT};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 

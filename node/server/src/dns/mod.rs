@@ -21,8 +21,8 @@ use hickory_resolver::proto::rr::rdata::TXT;
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
 use hickory_resolver::system_conf::{parse_resolv_conf, read_system_conf};
 use name_servers::NameServers;
-use protocols::authentication::{Answer, Question};
-use protocols::tlsa::Tlsa;
+use protocols_auth::authentication::{Answer, Question};
+use protocols_auth::tlsa::Tlsa;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
@@ -72,7 +72,7 @@ pub enum DnsError {
     Trouble(String),
 }
 
-impl mail::dns::Resolver for Dns {
+impl mail_core::dns::Resolver for Dns {
     fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
         Box::pin(Dns::answer(self, question))
     }

@@ -4,7 +4,7 @@
 //! escapes block lists. Only the arrival of such mail shows how ports are published.
 
 use crate::limits::GATEWAY_FINDING_LIFETIME;
-use mail::health::{Finding, Kind, Level};
+use mail_core::health::{Finding, Kind, Level};
 use parking_lot::Mutex;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::Path;

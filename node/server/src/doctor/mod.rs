@@ -15,10 +15,10 @@ use crate::config::Config;
 use crate::dns::Dns;
 use cluster::{Clock, SystemClock};
 use futures::future::BoxFuture;
-use mail::directory::routing::Endpoint;
-use mail::dns::list::{DnsList, Purpose};
-use mail::settings::Values;
 use mail_api::admin::{DoctorRequest, Finding, Severity};
+use mail_core::directory::routing::Endpoint;
+use mail_core::dns::list::{DnsList, Purpose};
+use mail_core::settings::Values;
 use mail_operations::doctor::{self, Network, NextHop, WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use mail_operations::limits::alerts::LOOKUP_TIMEOUT;
 use std::path::Path;
@@ -101,7 +101,7 @@ pub fn block_lists(values: &Values) -> Vec<String> {
 /// Checks the file system on which `data` is, or would be created. Blocks.
 pub fn disk(data: &Path) -> Finding {
     match rustix::fs::statvfs(data.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."))) {
-        Ok(stat) => mail::health::free_space(Space {
+        Ok(stat) => mail_core::health::free_space(Space {
             total: stat.f_blocks.saturating_mul(stat.f_frsize),
             free: stat.f_bavail.saturating_mul(stat.f_frsize),
             files: stat.f_files,

@@ -1,7 +1,7 @@
 //! Connects to a mail server from the node's source address, reads its greeting and quits.
 
 use futures::future::BoxFuture;
-use mail::directory::routing::Routing;
+use mail_core::directory::routing::Routing;
 use mail_operations::doctor::SmtpProbe;
 use std::io;
 use std::net::{IpAddr, SocketAddr};

@@ -10,10 +10,10 @@ use crate::outbound::queue::probe::check_login;
 use crate::outbound::queue::route::Router;
 use crate::outbound::queue::sender::Sender;
 use futures::future::join_all;
-use mail::directory::routing::{Relay, Routing};
-use mail::queue::NextHop;
 use mail_api::admin::{Finding, Severity};
-use protocols::address::Address;
+use mail_core::directory::routing::{Relay, Routing};
+use mail_flow::queue::NextHop;
+use protocols_base::address::Address;
 use std::sync::Arc;
 
 const CHECK: &str = "relay-login";

@@ -2,12 +2,12 @@
 //! Nothing is contacted: the addresses exist only in `Host`.
 
 use futures::future::BoxFuture;
-use mail::dns::Resolver;
-use mail::health::{self, Kind, Level};
 use mail_api::admin::Severity::{self, Problem, Skipped, Warning};
 use mail_api::admin::{DnsCheckItem, DnsRecordItem, Finding, ListenerItem};
+use mail_core::dns::Resolver;
+use mail_core::health::{self, Kind, Level};
 use mail_operations::doctor::{self, Network, NextHop, SmtpProbe};
-use protocols::authentication::{Answer, Question};
+use protocols_auth::authentication::{Answer, Question};
 use std::io;
 use std::net::IpAddr;
 use storage::disk::Space;

@@ -4,10 +4,10 @@
 use super::broadcast;
 use crate::context::Services;
 use futures::FutureExt;
-use mail::auth::logins::Logins;
-use mail::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
-use mail::peer_messages::Broadcast;
-use mail::runner::{Outcome, Schedule, Scope};
+use mail_core::peer_messages::Broadcast;
+use mail_core::runner::{Outcome, Schedule, Scope};
+use mail_logins::auth::logins::Logins;
+use mail_logins::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
 use std::path::Path;
 
 /// The file of known networks in the data directory.

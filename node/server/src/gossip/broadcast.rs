@@ -2,8 +2,8 @@
 
 use crate::context::Services;
 use crate::outbound::queue::sts::Policies;
-use mail::auth::logins::News;
-use mail::peer_messages::Broadcast;
+use mail_core::peer_messages::Broadcast;
+use mail_logins::auth::logins::News;
 use model::codec::decode_as;
 use model::{Feature, ReadError};
 use std::sync::Arc;

@@ -6,7 +6,7 @@ use crate::limits::{POLICIES_NEWS_INTERVAL, POLICIES_RENEW_INTERVAL, POLICIES_SA
 use crate::outbound::queue::sts::Policies;
 use crate::state_file;
 use futures::FutureExt;
-use mail::runner::{Outcome, Schedule, Scope};
+use mail_core::runner::{Outcome, Schedule, Scope};
 use std::io;
 use std::path::PathBuf;
 

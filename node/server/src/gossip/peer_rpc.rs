@@ -6,7 +6,7 @@ use crate::outbound::queue::sources;
 use crate::tls::tlsa;
 use bytes::Bytes;
 use futures::FutureExt;
-use mail::peer_messages::Query;
+use mail_core::peer_messages::Query;
 use mail_operations::admin::Admin;
 use std::sync::{Arc, Weak};
 

@@ -4,7 +4,7 @@
 use crate::dns::{Dns, DnsError};
 use crate::limits::HOST_ADDRESSES_MAX;
 use ipnet::IpNet;
-use mail::ip::is_public;
+use mail_core::ip::is_public;
 use std::net::IpAddr;
 use std::sync::Arc;
 

@@ -9,10 +9,10 @@ use hyper::header::{
     ACCEPT, ETAG, HeaderName, HeaderValue, IF_MODIFIED_SINCE, IF_NONE_MATCH, LAST_MODIFIED, USER_AGENT,
 };
 use hyper::{HeaderMap, StatusCode};
-use mail::dav::subscriptions::{FeedClient, Fetched};
+use mail_flow::dav::subscriptions::{FeedClient, Fetched};
 use model::UnixMillis;
-use protocols::dav::subscription::{self, FailureKind, FeedUrl, Validators};
-use protocols::limits::dav::{FEED_BYTES_MAX, FEED_URL_BYTES_MAX};
+use protocols_dav::limits::dav::{FEED_BYTES_MAX, FEED_URL_BYTES_MAX};
+use protocols_dav::subscription::{self, FailureKind, FeedUrl, Validators};
 use tokio::time::timeout;
 use url::Url;
 

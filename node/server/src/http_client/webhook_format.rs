@@ -1,7 +1,7 @@
 //! The body that a webhook's receiver takes, chosen by its URL. Pure.
 
 use crate::limits::webhook::DISCORD_CHARS_MAX;
-use protocols::address::is_at_or_below;
+use protocols_base::address::is_at_or_below;
 use serde_json::{Map, Value, json};
 use url::Url;
 

@@ -1,6 +1,6 @@
 //! Bounds on sessions, each with its reason. See also `docs/guide/security.md`.
 
-use mail::limits::logins::Rule;
+use mail_logins::limits::logins::Rule;
 use std::time::Duration;
 
 /// Bounds of a pool.

@@ -4,7 +4,7 @@ use super::exposition::Exposition;
 use crate::context::Services;
 use cluster::DiskCondition;
 use cluster::history::IncidentKind;
-use mail::health::Kind;
+use mail_core::health::Kind;
 
 pub(super) fn write(out: &mut Exposition, services: &Services) {
     let health = services.cluster.health();

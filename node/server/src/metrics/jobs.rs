@@ -1,7 +1,7 @@
 //! Metrics of the background jobs. The label is `name`, because Prometheus sets `job` itself.
 
 use super::exposition::Exposition;
-use mail::runner::JobStatus;
+use mail_core::runner::JobStatus;
 
 pub(super) fn write(out: &mut Exposition, jobs: &[JobStatus]) {
     let mut counter = |name, help, value: fn(&JobStatus) -> u64| {

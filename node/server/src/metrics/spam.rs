@@ -1,7 +1,7 @@
 //! Metrics of the spam filter.
 
 use super::exposition::Exposition;
-use mail::metrics::SpamCounters;
+use mail_core::metrics::SpamCounters;
 
 pub(super) fn write(out: &mut Exposition, counted: &SpamCounters) {
     let mut verdicts = out.counters("mailnode_spam_verdicts_total", "Verdicts, one for each message and account.");

@@ -1,8 +1,8 @@
 //! The SMTP client as filters see it: its host name, and the macros of each step, with the names and values that Postfix
 //! gives them (`MILTER_README`, "Sendmail macro emulation").
 
-use mail::inbound::HostName;
-use mail::inbound::sendmail::HELO;
+use mail_flow::inbound::HostName;
+use mail_flow::inbound::sendmail::HELO;
 use std::net::{Ipv4Addr, SocketAddr};
 
 /// The value of a macro for a name that was not found.

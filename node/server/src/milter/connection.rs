@@ -2,9 +2,9 @@
 
 use crate::config::{FilterAddress, Place};
 use futures::FutureExt;
-use mail::filtering::NewBody;
-use protocols::limits::milter::{CONNECT_TIMEOUT, MESSAGE_TIMEOUT, STEP_TIMEOUT};
-use protocols::milter::{Answer, Broken, Change, Filter, Step};
+use mail_flow::filtering::NewBody;
+use protocols_smtp::limits::milter::{CONNECT_TIMEOUT, MESSAGE_TIMEOUT, STEP_TIMEOUT};
+use protocols_smtp::milter::{Answer, Broken, Change, Filter, Step};
 use std::io;
 use std::pin::pin;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};

@@ -4,11 +4,11 @@
 use super::client::{Client, Macros};
 use super::connection::Connection;
 use crate::config::{FilterAddress, OnFailure};
-use mail::filtering::{Content, NewBody};
-use mail::health::{Service, Streaks};
-use protocols::limits::milter::BODY_CHUNK_BYTES_MAX;
-use protocols::milter::{Answer, Change, HeaderFields, Step};
-use protocols::smtp::{EnhancedCode, Reply};
+use mail_core::health::{Service, Streaks};
+use mail_flow::filtering::{Content, NewBody};
+use protocols_smtp::limits::milter::BODY_CHUNK_BYTES_MAX;
+use protocols_smtp::milter::{Answer, Change, HeaderFields, Step};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::io;
 use std::sync::Arc;
 

@@ -4,12 +4,12 @@
 use super::client::Client;
 use super::filter::Filter;
 use crate::config::FilterAddress;
-use mail::dns::Resolver;
-use mail::filtering::{Content, ContentFilter, Findings};
-use mail::health::Streaks;
-use mail::inbound::HostName;
-use protocols::milter::{Change, Step, as_counted};
-use protocols::smtp::Reply;
+use mail_core::dns::Resolver;
+use mail_core::health::Streaks;
+use mail_flow::filtering::{Content, ContentFilter, Findings};
+use mail_flow::inbound::HostName;
+use protocols_smtp::Reply;
+use protocols_smtp::milter::{Change, Step, as_counted};
 use std::net::IpAddr;
 use std::sync::Arc;
 

@@ -3,13 +3,13 @@
 
 use super::{Client, Filters};
 use crate::config::FilterAddress;
+use cluster::live::Live;
 use futures::future::BoxFuture;
-use mail::filtering::{Content, ContentFilter as _, Findings, Submission, SubmissionFilter};
-use mail::health::Streaks;
-use mail::live::Live;
-use mail::metrics::{Metrics, Refusal};
-use protocols::limits::milter::CONNECT_TIMEOUT;
-use protocols::smtp::{EnhancedCode, Reply};
+use mail_core::health::Streaks;
+use mail_core::metrics::{Metrics, Refusal};
+use mail_flow::filtering::{Content, ContentFilter as _, Findings, Submission, SubmissionFilter};
+use protocols_smtp::limits::milter::CONNECT_TIMEOUT;
+use protocols_smtp::{EnhancedCode, Reply};
 use std::sync::Arc;
 use tokio::time::timeout;
 

@@ -2,7 +2,7 @@
 
 use crate::limits::{TRAINING_FILES_MAX, TRAINING_MESSAGE_BYTES_MAX};
 use cluster::BodyReader;
-use mail::mailbox::{Mark, Trainer};
+use mail_mailbox::{Mark, Trainer};
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};

@@ -5,7 +5,7 @@ use super::Origin;
 use crate::limits::TLS_HANDSHAKE_TIMEOUT;
 use crate::tls::Tls;
 use futures::FutureExt;
-use protocols::sasl::ChannelBinding;
+use protocols_base::sasl::ChannelBinding;
 use rustls::CipherSuite;
 use std::io;
 use std::net::{IpAddr, SocketAddr};

@@ -13,10 +13,10 @@ use crate::limits::sessions::{
     CONNECTIONS_RULE, DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL,
     PoolBounds, RELAY_POOL, SUBMISSION_POOL,
 };
-use mail::auth::passwords::Watch;
+use mail_logins::auth::passwords::Watch;
 use parking_lot::Mutex;
-use protocols::Limit;
-use protocols::sasl::Revocation;
+use protocols_base::sasl::Revocation;
+use protocols_base::store::Limit;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -2,9 +2,9 @@
 
 use super::{Connection, Permit, Pool, Refused, TlsInfo, Traffic};
 use futures::future::BoxFuture;
-use mail::ids::SessionId;
-use protocols::Limit;
-use protocols::sasl::Revocation;
+use mail_core::ids::SessionId;
+use protocols_base::sasl::Revocation;
+use protocols_base::store::Limit;
 use std::fmt;
 use std::io;
 use std::net::{IpAddr, SocketAddr};

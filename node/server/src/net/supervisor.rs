@@ -5,7 +5,7 @@ use super::{Gate, Permits, Security};
 use crate::actors::children::{Children, remind};
 use crate::limits::{LISTENER_RESTART_WAIT_MAX, LISTENER_RESTART_WAIT_MIN, STOP_TIMEOUT};
 use crate::tls::Tls;
-use mail::metrics::Metrics;
+use mail_core::metrics::Metrics;
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 use std::io;
 use std::net::SocketAddr;

@@ -10,7 +10,7 @@ use crate::tls::{CertificateFiles, Tls, write_self_signed};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use ipnet::IpNet;
-use protocols::Limit;
+use protocols_base::store::Limit;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;

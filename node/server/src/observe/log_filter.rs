@@ -12,20 +12,6 @@ const QUIET_LIBRARIES: &str =
 /// Below `info` the resolver logs each query, and those to DNS lists contain subscribers' keys (I14).
 const QUIET_RESOLVER: &str = "hickory=info";
 
-/// Released module names, and where a part of what they name is now.
-const MOVED: [(&str, &str); 10] = [
-    ("mail::jobs::", "mail_flow::"),
-    ("mail::runner", "cluster::runner"),
-    ("mail::", "mail_access::"),
-    ("mail::", "mail_core::"),
-    ("mail::", "mail_flow::"),
-    ("mail::", "mail_junk::"),
-    ("mail::", "mail_logins::"),
-    ("mail::", "mail_mailbox::"),
-    ("mail::", "mail_operations::"),
-    ("node::", "node_server::"),
-];
-
 /// The filter, and a warning for the operator. Directives without an overall level are added to the default.
 pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
     let directives = Vec::from_iter(text.split(',').map(str::trim).filter(|directive| !directive.is_empty()));
@@ -36,33 +22,12 @@ pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
         Some(level) if level >= LevelFilter::WARN => &[QUIET_LIBRARIES],
         Some(_) => &[],
     };
-    let given = [defaults, &directives].concat();
-    let all = given.iter().flat_map(|directive| with_moved_names(directive));
-    match EnvFilter::try_new(Vec::from_iter(all).join(",")) {
+    match EnvFilter::try_new([defaults, &directives].concat().join(",")) {
         Ok(filter) => {
             let word = directives.iter().find(|word| word.chars().all(char::is_alphabetic) && !is_level(word));
             let warning = "is not a level (error, warn, info, debug, trace), so it is taken as a module name";
             (filter, word.map(|word| format!("MAILNODE_LOG: {word} {warning}")))
         }
         Err(error) => (parse("").0, Some(format!("MAILNODE_LOG is ignored: {error}"))),
-    }
-}
-
-/// The directive itself, and the same for each place that its module may have moved to.
-fn with_moved_names(directive: &str) -> impl Iterator<Item = String> {
-    let moved = MOVED.iter().filter_map(move |(old, new)| Some(format!("{new}{}", directive.strip_prefix(old)?)));
-    [directive.to_owned()].into_iter().chain(moved)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_module_is_selected_by_its_released_name() {
-        let filter = parse("node::outbound=debug, mail::backup=trace, mail::queue=debug").0.to_string();
-        assert!(filter.contains("node_server::outbound=debug"), "{filter}");
-        assert!(filter.contains("mail_operations::backup=trace"), "{filter}");
-        assert!(filter.contains("mail_flow::queue=debug"), "{filter}");
     }
 }

@@ -29,7 +29,7 @@ impl Backoff {
         }
         let step = RETRY_PAUSE_MIN.saturating_mul(2_u32.saturating_pow(self.failures)).min(RETRY_PAUSE_MAX);
         // Between half a step and a whole one, so that calls that failed together do not return together.
-        let [random] = mail::ids::random::<1>();
+        let [random] = mail_core::ids::random::<1>();
         let pause = (step / 2 + step / 2 * u32::from(random) / u32::from(u8::MAX)).min(left).max(asked);
         self.failures = self.failures.saturating_add(1);
         self.paused = self.paused.saturating_add(pause);

@@ -3,8 +3,8 @@
 
 use crate::limits::pickup::{DEFERRED_GAP_MS_MAX, DEFERRED_MS_MAX, DEFERRED_STEP_MS};
 use crate::milter::{Client, Filters};
-use mail::filtering::{Content, ContentFilter, Findings};
-use protocols::smtp::{EnhancedCode, Reply};
+use mail_flow::filtering::{Content, ContentFilter, Findings};
+use protocols_smtp::{EnhancedCode, Reply};
 use tokio::time::Instant;
 
 /// The filters of one attempt. For a message that is overdue, their deferrals become refusals.

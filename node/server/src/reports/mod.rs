@@ -1,5 +1,5 @@
 //! This node's part in reports between mail hosts: it stores and lists the reports that others send, answers the other
-//! nodes' queries, and uploads by HTTPS. `mail::reports` counts, and sends the daily reports.
+//! nodes' queries, and uploads by HTTPS. `mail_flow::reports` counts, and sends the daily reports.
 //!
 //! ```text
 //! a mail for the report address → received → journal → mailnode reports list
@@ -16,7 +16,7 @@ use crate::limits::REPORT_POST_TIMEOUT;
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::{BoxFuture, join};
-use mail::reports::{Counts, Question, ReportPoster};
+use mail_flow::reports::{Counts, Question, ReportPoster};
 use std::io;
 
 /// What this node knows of reports. Clones share it.

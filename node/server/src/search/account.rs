@@ -5,13 +5,13 @@ use super::Content;
 use super::feeder::{Feeder, Trouble};
 use crate::limits::{INDEXED_EMAILS_AT_ONCE, INDEXED_EMAILS_LISTED};
 use cluster::ReadView;
-use mail::mailbox::texts_of;
-use mail::optional::Step;
+use mail_core::optional::Step;
+use mail_mailbox::texts_of;
 use model::mailbox::changes::{self, Since};
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::{AccountId, GroupId, ModSeq, ReadError};
-use protocols::mime::is_lost;
+use protocols_base::mime::is_lost;
 use search::{Progress, Texts, Writer};
 use std::ops::{ControlFlow, RangeInclusive};
 

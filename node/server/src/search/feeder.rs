@@ -13,7 +13,7 @@ use crate::limits::{
     INDEXED_ACCOUNTS_AT_ONCE, INDEXING_RETRY_WAIT,
 };
 use cluster::Cluster;
-use mail::runner::JobHandle;
+use mail_core::runner::JobHandle;
 use model::directory::view;
 use model::mailbox::email::EmailId;
 use model::mailbox::{lookup, retained};

@@ -7,12 +7,12 @@ use crate::actors::mailbox::MailboxActors;
 use crate::net::{Connection, Permits, Protocol, SessionContext};
 use crate::tls::{CertificateFiles, Tls};
 use cluster::{Clock as _, Cluster, StartOptions, SystemClock};
-use mail::accounts::{Account, Proposer};
-use mail::auth::passwords::Passwords;
-use mail::body::Pieces;
-use mail::directory::{Directory, DirectorySource};
-use mail::ids::SessionId;
-use mail::mailbox::Mailboxes;
+use mail_core::accounts::{Account, Proposer};
+use mail_core::body::Pieces;
+use mail_core::directory::{Directory, DirectorySource};
+use mail_core::ids::SessionId;
+use mail_logins::auth::passwords::Passwords;
+use mail_mailbox::Mailboxes;
 use model::directory::DirectoryCommand;
 use model::directory::registry::SettingKey;
 use model::memory::MemoryTxn;
@@ -113,8 +113,8 @@ impl Node {
         let actors = MailboxActors::start(proposer.clone(), None).await.unwrap();
         let mailboxes = Mailboxes::start(proposer, Arc::new(actors.clone()), Pieces::default(), 2);
         let stop = CancellationToken::new();
-        let runner = mail::runner::on_node(&cluster, stop.clone());
-        mail::jobs::start(&runner, mailboxes.proposer(), Default::default(), Default::default());
+        let runner = mail_core::runner::on_node(&cluster, stop.clone());
+        mail_flow::jobs::start(&runner, mailboxes.proposer(), Default::default(), Default::default());
         let files = CertificateFiles { certificate: data.path().join("c.pem"), private_key: data.path().join("k.pem") };
         crate::tls::write_self_signed(&files, &["localhost".into()]).unwrap();
         let (directory, owner, other_user) = directory();
@@ -164,7 +164,7 @@ impl Node {
     /// Adds the accounts to the cluster's own directory, where the user is an administrator.
     pub async fn add_accounts(&self) {
         for command in accounts(self.owner.shard) {
-            let operation = mail::ids::operation(SystemClock.now());
+            let operation = mail_core::ids::operation(SystemClock.now());
             self.cluster.propose(GroupId::DIRECTORY, operation, Command::Directory(command)).await.unwrap();
         }
     }
@@ -173,7 +173,7 @@ impl Node {
     pub async fn set(&self, name: SettingKey, value: Option<&str>) {
         let value = value.map(|value| value.to_owned().into());
         let command = Command::Directory(DirectoryCommand::SetSetting { name, value });
-        let operation = mail::ids::operation(SystemClock.now());
+        let operation = mail_core::ids::operation(SystemClock.now());
         self.cluster.propose(GroupId::DIRECTORY, operation, command).await.unwrap();
     }
 

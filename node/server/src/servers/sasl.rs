@@ -1,12 +1,12 @@
-//! Answers what the shared login exchange of a session asks (`protocols::sasl::exchange`): by the password service, which counts and
+//! Answers what the shared login exchange of a session asks (`protocols_base::sasl::exchange`): by the password service, which counts and
 //! logs failures and says when the client may hear of them.
 
 use crate::net::SessionContext;
-use mail::accounts::Account;
-use mail::auth::logins::{Attempt, Client};
-use mail::auth::passwords::{AuthError, Grant, Passwords, ScramStart};
-use protocols::sasl::exchange::{Answer, Question};
-use protocols::sasl::{Denial, Mechanism, PasswordVerdict, ScramVerdict};
+use mail_core::accounts::Account;
+use mail_logins::auth::logins::{Attempt, Client};
+use mail_logins::auth::passwords::{AuthError, Grant, Passwords, ScramStart};
+use protocols_base::sasl::exchange::{Answer, Question};
+use protocols_base::sasl::{Denial, Mechanism, PasswordVerdict, ScramVerdict};
 
 /// The logins of one session.
 pub struct Login {
@@ -26,7 +26,7 @@ impl Login {
         Login { passwords, protocol, context, attempt: None, grant: None }
     }
 
-    /// Answers one question; after a failure as late as [`mail::auth::logins`] wants.
+    /// Answers one question; after a failure as late as [`mail_logins::auth::logins`] wants.
     pub async fn answer(&mut self, question: Question) -> Answer {
         match question {
             Question::Material => Answer::Material(self.passwords.material()),

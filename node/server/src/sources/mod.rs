@@ -6,8 +6,8 @@ pub mod pam;
 
 use crate::dns::Dns;
 use cluster::Clock;
-use mail::sources::{Connector, LoginSource};
 use mail_api::admin::{Source, SourceOptions};
+use mail_logins::sources::{Connector, LoginSource};
 use rustls::RootCertStore;
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -3,8 +3,8 @@
 use super::envelope::{self, Envelope, FILE_MODE};
 use super::place::{Directory, check_open};
 use crate::limits::spool::PIECE_BYTES_MAX;
-use mail::limits::MESSAGE_BYTES_MAX;
-use mail::units::size_text;
+use mail_core::limits::MESSAGE_BYTES_MAX;
+use mail_core::units::size_text;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, fchown};

@@ -3,8 +3,8 @@
 
 use crate::limits::spool::{ADDRESS_BYTES_MAX, FULL_NAME_CHARACTERS_MAX, RECIPIENTS_MAX};
 use data_encoding::HEXLOWER;
-use protocols::limits::smtp::ENVELOPE_ID_BYTES_MAX;
-use protocols::smtp::{Notify, Return, xtext};
+use protocols_smtp::limits::smtp::ENVELOPE_ID_BYTES_MAX;
+use protocols_smtp::{Notify, Return, xtext};
 use ring::rand::{SecureRandom, SystemRandom};
 use serde::{Deserialize, Serialize};
 use std::io;

@@ -167,7 +167,7 @@ fn envelopes_and_sizes_beyond_the_limits_are_refused() {
     ] {
         assert_eq!(spool.draft(&envelope).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     }
-    let huge = vec![0; mail::limits::MESSAGE_BYTES_MAX as usize + 1];
+    let huge = vec![0; mail_core::limits::MESSAGE_BYTES_MAX as usize + 1];
     assert_eq!(spool.draft(&to_root()).unwrap().write(&huge).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     assert_eq!(count(&directory), 0);
 }

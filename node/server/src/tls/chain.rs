@@ -1,6 +1,6 @@
 //! Puts the certificates of a file into the order of a TLS handshake.
 
-use protocols::x509::public_key_info;
+use protocols_base::x509::public_key_info;
 use rustls::pki_types::CertificateDer;
 use webpki::EndEntityCert;
 

@@ -6,7 +6,7 @@
 use super::{Tls, chain};
 use crate::limits::CERTIFICATE_POLL_INTERVAL;
 use crate::text_file;
-use mail::runner::JobHandle;
+use mail_core::runner::JobHandle;
 use rustls::crypto::ring;
 use rustls::sign::CertifiedKey;
 use std::io;

@@ -13,15 +13,15 @@ pub mod tlsa;
 
 pub use certificate::Certificate;
 pub use files::{CertificateFiles, TlsError, reload_when_changed};
-pub use protocols::x509::not_after;
+pub use protocols_base::x509::not_after;
 pub use self_signed::write_self_signed;
 
-use mail::live::Live;
-use mail::time::rfc3339;
+use cluster::live::Live;
 use mail_api::admin::{AdminError, LocalCertificate};
+use mail_core::time::rfc3339;
 use mail_operations::acme::{Acme, expiry_warning};
 use parking_lot::{Mutex, RwLock};
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
 use rustls::pki_types::{ServerName, UnixTime};

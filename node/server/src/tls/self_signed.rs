@@ -4,8 +4,8 @@
 use super::{Certificate, CertificateFiles, Tls, TlsError};
 use crate::limits::CERTIFICATE_POLL_INTERVAL;
 use cluster::runtime::blocking;
-use mail::ids;
-use mail::runner::{JobHandle, Outcome};
+use mail_core::ids;
+use mail_core::runner::{JobHandle, Outcome};
 use mail_operations::acme::{Acme, Fallback};
 use model::hex;
 use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair};

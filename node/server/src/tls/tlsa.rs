@@ -3,7 +3,7 @@
 use super::Tls;
 use bytes::Bytes;
 use cluster::Cluster;
-use mail::peer_messages::Query;
+use mail_core::peer_messages::Query;
 use mail_operations::acme;
 use model::codec;
 use std::collections::BTreeSet;

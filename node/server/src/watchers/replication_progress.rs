@@ -2,7 +2,7 @@
 
 use crate::context::Services;
 use cluster::{ClusterStatus, Role};
-use mail::runner::Outcome;
+use mail_core::runner::Outcome;
 use model::directory::row::GroupRow;
 use model::directory::view;
 use model::{GroupId, NodeId};

@@ -2,8 +2,8 @@
 
 use crate::context::Services;
 use crate::limits::{DISMISSAL_GATHER, DISMISSAL_LOOK_INTERVAL};
-use mail::replication::following::follow;
-use mail::runner::JobHandle;
+use mail_core::replication::following::follow;
+use mail_core::runner::JobHandle;
 use model::GroupId;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};

@@ -5,12 +5,12 @@ use crate::sessions::{Node, hand_over};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan};
 use cluster::{Clock, SystemClock};
-use mail::dkim::store;
+use mail_core::dkim::store;
 use model::directory::DirectoryCommand;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mail_that_a_trusted_domain_leads_on_is_not_taken_for_forged() {
-    let keys = mail::dkim::generate(&node_server::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&node_server::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     let mut zone = Zone::default()
         .text("sender.example", "v=spf1 ip4:9.9.9.9 -all")
         .text("_dmarc.sender.example", "v=DMARC1; p=reject");

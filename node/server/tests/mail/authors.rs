@@ -5,7 +5,7 @@ use crate::filters::filter;
 use crate::sessions::{Node, hand_over};
 use crate::world::{ANN, Plan};
 use cluster::{Clock, SystemClock};
-use protocols::dkim::{Algorithm, Signer, SigningKey};
+use protocols_auth::dkim::{Algorithm, Signer, SigningKey};
 
 const PUBLIC: &str = "8.8.8.8";
 

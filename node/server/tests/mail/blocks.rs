@@ -4,7 +4,7 @@ use crate::dns::{Trouble, Zone};
 use crate::sink::{Script, Sink, Step};
 use crate::world::{ANN, Plan, World, until};
 use hickory_resolver::proto::rr::RecordType;
-use mail::retry::Retry;
+use mail_core::retry::Retry;
 use model::directory::DirectoryCommand;
 use model::directory::sending::{self, SendingLimit};
 use model::queue::row::Progress;

@@ -2,7 +2,7 @@
 
 use crate::sink::{Script, Sink};
 use crate::world::{Plan, World};
-use protocols::smtp::{Body, Mail};
+use protocols_smtp::{Body, Mail};
 
 const BOB: &str = "bob@example.net";
 

@@ -3,7 +3,7 @@
 use crate::sink::{Script, Sink};
 use crate::world::{Plan, World, until};
 use cluster::{Clock, SystemClock};
-use mail::ids;
+use mail_core::ids;
 use model::queue::{QueueCommand, view};
 use model::{Command, GroupId, MessageId, Reply};
 

@@ -5,16 +5,16 @@ use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
 use futures::future::join_all;
 use futures::{StreamExt, TryStreamExt, stream};
-use mail::accounts::{Account, Proposer};
-use mail::auth::passwords::{Passwords, app_password};
-use mail::body::Pieces;
-use mail::dav;
-use mail::dav_service::{DavBackend, DavServer};
-use mail::mailbox::Mailboxes;
-use mail::mailbox::write_queue::Unsupervised;
-use mail::outbox::Outbox;
-use mail::sending_rate::SendingRate;
+use mail_access::dav_service::{DavBackend, DavServer};
 use mail_api::dav::{DavLogin, DavRequest, DavResponse, DavService};
+use mail_core::accounts::{Account, Proposer};
+use mail_core::body::Pieces;
+use mail_flow::dav;
+use mail_flow::outbox::Outbox;
+use mail_logins::auth::passwords::{Passwords, app_password};
+use mail_logins::sending_rate::SendingRate;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::write_queue::Unsupervised;
 use model::directory::DirectoryCommand;
 use model::directory::access::AccessCommand;
 use model::directory::quota::{Quota, Scope};
@@ -22,7 +22,7 @@ use model::directory::row::SettingValue;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange};
 use model::{Command, Feature, GroupId};
-use protocols::dav::{Path, Rights, Segment, Service, Store, User, collection, sharing};
+use protocols_dav::{Path, Rights, Segment, Service, Store, User, collection, sharing};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -122,7 +122,7 @@ async fn only_the_own_home_opens_and_only_with_a_password_for_dav() {
         let (now, protocols) = (SystemClock.now(), protocols.into_iter().map(String::from).collect());
         let (password, row) = app_password("phone".into(), protocols, now);
         let add = DirectoryCommand::Access { account: site.ann().id, command: AccessCommand::Add(row) };
-        let operation = mail::ids::operation(now);
+        let operation = mail_core::ids::operation(now);
         site.world.cluster.propose(GroupId::DIRECTORY, operation, Command::Directory(add)).await.unwrap();
         let asked = request(Some((ANN.0, password.as_str())), "PROPFIND", CALENDAR, &[("depth", "0")], "");
         assert_eq!(site.server.serve(asked).await.status, status);
@@ -153,7 +153,7 @@ async fn large_events_return_unchanged_and_count_towards_the_quota() {
     }
     assert!(site.get("a").await == (200, large_event("a")));
     let rows = site.world.cluster.read_stale(site.ann().shard).unwrap();
-    assert_eq!(mail::quota::usage_of(&rows, site.ann().id).unwrap().bytes, 3 * size);
+    assert_eq!(mail_core::quota::usage_of(&rows, site.ann().id).unwrap().bytes, 3 * size);
     drop(rows);
 
     let query = "<calendar-query xmlns='urn:ietf:params:xml:ns:caldav'><prop xmlns='DAV:'>\

@@ -3,7 +3,7 @@
 use crate::dns::Zone;
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan, World, until};
-use mail::retry::Retry;
+use mail_core::retry::Retry;
 use model::queue::row::Progress;
 use std::net::{Ipv4Addr, Ipv6Addr};
 

@@ -195,7 +195,7 @@ async fn without_a_filter_mail_waits_or_passes_as_configured() {
 async fn a_filter_that_greets_and_fails_on_every_message_is_a_finding_until_one_passes() {
     let (address, _) = filter(|_, text| if text.contains("poison") { None } else { go_on() }).await;
     let node = filtered(&[address.to_string()]).await;
-    for _ in 0..mail::limits::health::STREAK_FAILURES_MIN {
+    for _ in 0..mail_core::limits::health::STREAK_FAILURES_MIN {
         assert!(node.smtp.streaks.findings("one").is_empty());
         assert!(bring(&node, "Subject: x\r\n\r\npoison").await.starts_with("451"));
     }

@@ -4,8 +4,8 @@ use crate::sessions::Node;
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, Plan, World, add, until};
 use cluster::{Clock, SystemClock};
-use mail::delivery::{Answers, Handling, Message};
-use mail::recipients::Resolved;
+use mail_flow::delivery::{Answers, Handling, Message};
+use mail_flow::recipients::Resolved;
 use model::directory::DirectoryCommand;
 use model::directory::aliases::Senders;
 use model::directory::forward::Forward;
@@ -13,8 +13,8 @@ use model::directory::registry;
 use model::directory::view::Target;
 use model::queue::QueueCommand;
 use model::{Command, OperationId};
-use protocols::address::Address;
-use protocols::smtp::{Mail, Recipient};
+use protocols_base::address::Address;
+use protocols_smtp::{Mail, Recipient};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn forwarded_mail_has_a_sender_of_ours_to_whom_reports_find_their_way() {
@@ -110,7 +110,7 @@ async fn a_bounce_passes_no_closed_list_of_another_domain_but_reaches_the_submit
         world.directory.forget_answers();
         let (now, to) = (SystemClock.now(), Recipient::new(Address::parse(BOB).unwrap()));
         let message = Message {
-            id: mail::ids::operation(now),
+            id: mail_core::ids::operation(now),
             accepted_at: now,
             mail: Mail { sender: Address::parse(ORDERS).ok(), ..Mail::default() },
             recipients: vec![Resolved::new(to, vec![Target::Outside(BOB.into())])],
@@ -183,7 +183,7 @@ async fn two_waiting_copies_double_for_nobody_after_the_shards_have_forgotten_th
     let now = SystemClock.now();
     let message = Message {
         // As that of scheduled mail.
-        id: mail::ids::operation(now - 2 * model::limits::OPERATION_MEMORY_MS),
+        id: mail_core::ids::operation(now - 2 * model::limits::OPERATION_MEMORY_MS),
         accepted_at: now,
         mail: Mail { sender: Address::parse(ANN.0).ok(), ..Mail::default() },
         recipients: vec![Resolved::new(Recipient::new(Address::parse("all@example.org").unwrap()), targets)],
@@ -217,7 +217,7 @@ async fn a_mailbox_takes_a_waiting_copy_once_however_it_is_handed_over() {
     }
     world.directory.forget_answers();
     let now = SystemClock.now();
-    let first = mail::ids::operation(now);
+    let first = mail_core::ids::operation(now);
     // A row of the same message that knows nothing of the first handover, as in another history.
     let mut diverged = first;
     diverged.0[15] ^= 0x80;
@@ -225,7 +225,7 @@ async fn a_mailbox_takes_a_waiting_copy_once_however_it_is_handed_over() {
     for (id, list, counts) in [
         (first, "sales@example.org", [0, 1]),
         (diverged, "help@example.org", [1, 1]),
-        (mail::ids::operation(now), "sales@example.org", [1, 2]),
+        (mail_core::ids::operation(now), "sales@example.org", [1, 2]),
     ] {
         let targets = vec![Target::Waiting { address: list.into(), folder: None }];
         let message = Message {
@@ -237,7 +237,7 @@ async fn a_mailbox_takes_a_waiting_copy_once_however_it_is_handed_over() {
             local_body: Some(world.body(b"Return-Path: <ann@example.org>\r\nSubject: x\r\n\r\nhello\r\n")),
             outside_body: None,
         };
-        world.delivery.queue_once(mail::ids::operation(now), &[&message]).await.unwrap();
+        world.delivery.queue_once(mail_core::ids::operation(now), &[&message]).await.unwrap();
         world.drained().await;
         assert_eq!([0, 1].map(|account| world.inbox(account).len()), counts, "{list}");
     }
@@ -251,7 +251,7 @@ async fn a_redirect_that_has_passed_through_a_mailbox_does_not_stop_the_copy_tha
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;
     let (world, now) = (&node.world, SystemClock.now());
-    let first = mail::ids::operation(now);
+    let first = mail_core::ids::operation(now);
     // Rows of one message, as in three histories.
     for (number, script, count) in [(0, "discard;", 0), (0x40, "keep;", 1), (0x80, "keep;", 1)] {
         crate::sieve::filter_for(&node, 0, &format!("redirect \"{}\";", BEN.0)).await;
@@ -272,7 +272,7 @@ async fn a_redirect_that_has_passed_through_a_mailbox_does_not_stop_the_copy_tha
             local_body: Some(world.body(b"Return-Path: <ann@example.org>\r\nSubject: x\r\n\r\nhello\r\n")),
             outside_body: None,
         };
-        world.delivery.queue_once(mail::ids::operation(now), &[&message]).await.unwrap();
+        world.delivery.queue_once(mail_core::ids::operation(now), &[&message]).await.unwrap();
         world.drained().await;
         assert_eq!([0, 1].map(|account| world.inbox(account).len()), [0, count], "{list}");
     }
@@ -310,7 +310,7 @@ async fn an_account_that_is_removed_after_rcpt_costs_the_others_nothing() {
     let (ann, gone) = (to(world.accounts[0].0, ANN.0), to(removed, "gone@example.org"));
     let removal = Command::Directory(DirectoryCommand::RemoveAccount { address: "gone@example.org".into() });
     let reply =
-        world.cluster.propose(model::GroupId::DIRECTORY, mail::ids::operation(SystemClock.now()), removal).await;
+        world.cluster.propose(model::GroupId::DIRECTORY, mail_core::ids::operation(SystemClock.now()), removal).await;
     assert_eq!(reply.unwrap(), model::Reply::Account(removed));
     let bytes = b"Subject: x\r\n\r\nhello\r\n";
     for recipients in [vec![ann.clone(), gone.clone()], vec![gone.clone(), ann]] {

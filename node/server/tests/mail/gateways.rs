@@ -4,8 +4,8 @@ use crate::dns::Zone;
 use crate::sessions::{Client, Node};
 use crate::world::{ANN, Plan};
 use cluster::{Clock, SystemClock};
-use mail::inbound::Thresholds;
-use protocols::dkim::{Algorithm, Signer, SigningKey};
+use mail_flow::inbound::Thresholds;
+use protocols_auth::dkim::{Algorithm, Signer, SigningKey};
 use std::net::Ipv4Addr;
 
 /// Public, greylisted, on the block list, and without a name.

@@ -3,10 +3,10 @@
 use crate::dns::Zone;
 use crate::sink::{Pace, Script, Sink};
 use crate::world::{ANN, BEN, Plan, World, until};
-use mail::limits::queue::DELIVERIES_MAX;
-use mail::queue::parcel::Parcel;
-use mail::recipients::Resolved;
-use mail::retry::Retry;
+use mail_core::retry::Retry;
+use mail_flow::limits::queue::DELIVERIES_MAX;
+use mail_flow::queue::parcel::Parcel;
+use mail_flow::recipients::Resolved;
 use model::GroupId;
 use model::directory::view::Target;
 use model::queue::row::Progress;
@@ -17,9 +17,9 @@ use node_server::outbound::queue::idle::IdleSessions;
 use node_server::outbound::queue::route::NextHost;
 use node_server::outbound::queue::smtp_client::{Conversation, Introduction, Purpose, converse};
 use node_server::outbound::queue::tls_policy::Demand;
-use protocols::address::Address;
-use protocols::smtp::client::{Outcome, TlsPolicy};
-use protocols::smtp::{Mail, Recipient};
+use protocols_base::address::Address;
+use protocols_smtp::client::{Outcome, TlsPolicy};
+use protocols_smtp::{Mail, Recipient};
 use rustls::RootCertStore;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -160,7 +160,7 @@ fn parcel(real: &Runtime, recipients: usize, size: usize) -> (World, Parcel) {
     });
     let body = Arc::new(world.cluster.bodies().open_body(&body.hash).unwrap());
     let parcel = Parcel {
-        message: mail::ids::operation(0),
+        message: mail_core::ids::operation(0),
         mail: Mail::default(),
         recipients: vec![Recipient::new(Address::parse("x@example.net").unwrap()); recipients],
         body,

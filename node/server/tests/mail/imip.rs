@@ -7,23 +7,23 @@ use crate::world::{ANN, BEN, PASSWORD, Plan, World, add, until};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use cluster::{Clock, SystemClock};
-use mail::accounts::{Account, Proposer};
-use mail::body::Pieces;
-use mail::dav::transact;
-use mail::imip::Calendars;
-use mail::mailbox::Mailboxes;
-use mail::mailbox::write_queue::Unsupervised;
-use mail::recipients::{JUNK, LocalTarget};
-use mail::scripts::Arrival;
+use mail_core::accounts::{Account, Proposer};
+use mail_core::body::Pieces;
+use mail_flow::dav::transact;
+use mail_flow::imip::Calendars;
+use mail_flow::recipients::{JUNK, LocalTarget};
+use mail_flow::scripts::Arrival;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::write_queue::Unsupervised;
 use model::directory::DirectoryCommand;
 use model::mailbox::dav::{self, Stored};
 use model::mailbox::journal::Kind;
 use model::{AccountId, Feature, GroupId};
-use protocols::address::Address;
-use protocols::dav::resource::uid_key;
-use protocols::dav::{self as planner, Details, Error, Service, Store, collection};
-use protocols::ical::itip;
-use protocols::ical::object::Object;
+use protocols_base::address::Address;
+use protocols_dav::resource::uid_key;
+use protocols_dav::{self as planner, Details, Error, Service, Store, collection};
+use protocols_ical::itip;
+use protocols_ical::object::Object;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -94,7 +94,7 @@ async fn send(node: &Node, user: Option<&str>, recipients: &[&str], message: &st
 }
 
 fn arrival(world: &World, message: &str) -> Arrival {
-    let (id, body) = (mail::ids::operation(SystemClock.now()), world.body(message.as_bytes()));
+    let (id, body) = (mail_core::ids::operation(SystemClock.now()), world.body(message.as_bytes()));
     Arrival { id, mail: Default::default(), body, submitter: None, recorded_as: None }
 }
 

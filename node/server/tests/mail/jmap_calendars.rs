@@ -4,18 +4,18 @@ use crate::filters::{filter, go_on};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, Plan, World};
 use cluster::SystemClock;
-use mail::accounts::{Account, Proposer};
-use mail::body::Pieces;
-use mail::mailbox::Mailboxes;
-use mail::mailbox::write_queue::Unsupervised;
-use mail::outbox::Outbox;
-use mail::sending_rate::SendingRate;
+use mail_core::accounts::{Account, Proposer};
+use mail_core::body::Pieces;
+use mail_flow::outbox::Outbox;
+use mail_logins::sending_rate::SendingRate;
+use mail_mailbox::Mailboxes;
+use mail_mailbox::write_queue::Unsupervised;
 use model::Feature;
 use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
 use node_server::milter::Submissions;
-use protocols::jmap::{Request, ids};
+use protocols_jmap::{Request, ids};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -73,7 +73,7 @@ impl Site {
         let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
         let request = Request::parse(request.to_string().as_bytes()).unwrap();
         let exchange =
-            Box::pin(mail::jmap::exchange(&self.mailboxes, user, None, &self.outbox, request)).await.unwrap();
+            Box::pin(mail_access::jmap::exchange(&self.mailboxes, user, None, &self.outbox, request)).await.unwrap();
         exchange.response("0")["methodResponses"][0][1].clone()
     }
 

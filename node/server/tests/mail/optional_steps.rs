@@ -5,14 +5,14 @@ use crate::sieve::{deliver, failure, filter, set};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan, quick};
 use cluster::{Cluster, SystemClock};
-use mail::delivery::Delivery;
-use mail::directory::{Directory, DirectorySource};
-use mail::metrics::Metrics;
-use mail::optional::Step;
-use mail::scripts::Filters;
-use mail::settings::{Overrides, Settings};
-use mail::spam::SpamFilter;
 use mail_api::admin::SettingSource;
+use mail_core::directory::{Directory, DirectorySource};
+use mail_core::metrics::Metrics;
+use mail_core::optional::Step;
+use mail_core::settings::{Overrides, Settings};
+use mail_flow::delivery::Delivery;
+use mail_flow::scripts::Filters;
+use mail_junk::spam::SpamFilter;
 use model::directory::registry;
 use model::mailbox::journal::Kind;
 use model::{GroupId, Read, ReadError};
@@ -55,9 +55,9 @@ async fn deliver_with_panic(node: &Node) {
 }
 
 async fn deliver_below(node: &Node, top: &str) {
-    let ann = protocols::smtp::Recipient::new(protocols::address::Address::parse(ANN.0).unwrap());
-    let policy = mail::recipients::Policy { directory: &node.world.directory, hostname: "one", now: 0 };
-    let sender = mail::recipients::Sender { account: None, address: None, is_trusted: false };
+    let ann = protocols_smtp::Recipient::new(protocols_base::address::Address::parse(ANN.0).unwrap());
+    let policy = mail_flow::recipients::Policy { directory: &node.world.directory, hostname: "one", now: 0 };
+    let sender = mail_flow::recipients::Sender { account: None, address: None, is_trusted: false };
     let to = vec![policy.check_recipient(sender, &ann).await.unwrap()];
     let message = format!("{top}From: boom@example.org\r\nTo: ann@example.org\r\nSubject: kept\r\n\r\nhello\r\n");
     node.world.accept(Some("boom@example.org"), to, message.as_bytes()).await.unwrap();

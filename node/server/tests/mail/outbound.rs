@@ -3,16 +3,16 @@
 use crate::dns::Zone;
 use crate::sink::{Script, Sink, Tls};
 use crate::world::{ANN, BEN, Plan, World, quick, until};
-use mail::queue::destinations::Destinations;
-use mail::queue::pace::Feedback;
-use mail::queue::shares::Shares;
-use mail::recipients::Resolved;
-use mail::retry::Retry;
+use mail_core::retry::Retry;
+use mail_flow::queue::pacing::destinations::Destinations;
+use mail_flow::queue::pacing::pace::Feedback;
+use mail_flow::queue::pacing::shares::Shares;
+use mail_flow::recipients::Resolved;
 use model::directory::DirectoryCommand;
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, setting};
 use model::directory::view::Target;
-use protocols::address::Address;
-use protocols::smtp::{Notify, Recipient};
+use protocols_base::address::Address;
+use protocols_smtp::{Notify, Recipient};
 use std::net::Ipv4Addr;
 
 const BOB: &str = "bob@example.net";
@@ -34,7 +34,7 @@ async fn a_relay_takes_mail_once_with_its_dots_and_without_return_path() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_refuses_all_mail_is_a_finding_and_unknown_addresses_are_not() {
-    let times = usize::try_from(mail::limits::health::STREAK_FAILURES_MIN).unwrap();
+    let times = usize::try_from(mail_core::limits::health::STREAK_FAILURES_MIN).unwrap();
     let refusals = ["550 5.1.1 no such user", "554 5.7.1 relay access denied"];
     let recipient = refusals.into_iter().flat_map(|reply| std::iter::repeat_n(reply, times)).collect();
     let sink = Sink::start(Script { recipient, ..Script::default() }).await;

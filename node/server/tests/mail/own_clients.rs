@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use cluster::{Clock as _, SystemClock};
 use model::directory::DirectoryCommand;
 use node_server::dkim::SystemKeyGenerator;
-use protocols::smtp::submission::UNVERIFIED_AUTHOR;
+use protocols_smtp::submission::UNVERIFIED_AUTHOR;
 
 const TRUSTED: &str = "10.9.0.1";
 const SIGNED: &str = "d=example.org;";
@@ -21,8 +21,8 @@ async fn routed_node(routes: &[&str]) -> (Node, Sink) {
     let routes = routes.iter().map(|route| (*route).to_owned()).collect();
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan { routes, ..Plan::relay(sink.address) }).await;
-    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
-    node.world.change_directory(mail::dkim::store("example.org", &keys).unwrap()).await;
+    let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    node.world.change_directory(mail_core::dkim::store("example.org", &keys).unwrap()).await;
     (node, sink)
 }
 

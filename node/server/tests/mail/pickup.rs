@@ -4,7 +4,7 @@ use crate::filters::filter;
 use crate::sessions::Node;
 use crate::world::{BEN, Plan};
 use cluster::{Clock, SystemClock};
-use mail::delivery::Fate;
+use mail_flow::delivery::Fate;
 use model::UnixMillis;
 use node_server::limits::pickup::DEFERRED_MS_MAX;
 use node_server::pickup::{Unsent, submit};
@@ -198,7 +198,7 @@ async fn a_proposal_that_nobody_remembers_is_held_until_its_file_is_renamed() {
 async fn a_proposal_is_settled_for_good_whichever_way_the_clock_has_stepped() {
     let node = start().await;
     let delivery = &node.world.delivery;
-    let [queued, lost] = [(); 2].map(|()| mail::ids::operation(SystemClock.now()));
+    let [queued, lost] = [(); 2].map(|()| mail_core::ids::operation(SystemClock.now()));
     delivery.queue_once(queued, &[]).await.unwrap();
     for (days, fate) in [(0, Fate::NotQueued), (-400, Fate::NotQueued), (8, Fate::Forgotten)] {
         for is_trusted in [true, false] {

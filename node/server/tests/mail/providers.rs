@@ -8,15 +8,15 @@ use crate::signatures::signatures;
 use crate::sink::{Script, Sink, Step, Taken};
 use crate::world::{ANN, BEN, Plan, until};
 use cluster::{Clock, SystemClock};
-use mail::dkim::{DomainKey, store};
-use mail::hold_reason::RelayFault;
-use mail::retry::Retry;
+use mail_core::dkim::{DomainKey, store};
+use mail_core::hold_reason::RelayFault;
+use mail_core::retry::Retry;
 use model::directory::sending::{self, SendingLimit};
 use model::directory::{DirectoryCommand, registry};
 use model::queue::row::Progress;
 use node_server::dkim::SystemKeyGenerator;
-use protocols::mime::fields;
-use protocols::smtp::submission::authors;
+use protocols_base::mime::fields;
+use protocols_smtp::submission::authors;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -135,7 +135,7 @@ impl StandIn {
         };
         let node = Node::start(plan).await;
 
-        let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+        let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
         node.world.change_directory(store("example.org", &keys).unwrap()).await;
         let unpaced = SendingLimit { connections: None, per_minute: Some(0) }.to_string();
         let relay = format!("{}:{}", self.host, sink.address.port());

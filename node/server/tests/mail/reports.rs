@@ -6,12 +6,12 @@ use crate::sessions::{Node, hand_over};
 use crate::sink::{Script, Sink, Taken, Tls};
 use crate::world::{ANN, Plan, World, until};
 use cluster::{Clock, SystemClock};
-use mail::dkim::store;
+use mail_core::dkim::store;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use parking_lot::Mutex;
-use protocols::mime::Scanner;
-use protocols::reports::{Kind, Source, Summary, read_mail, read_packed};
+use protocols_auth::reports::{Kind, Source, Summary, read_mail, read_packed};
+use protocols_base::mime::Scanner;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,7 +67,7 @@ async fn domains_hear_once_how_the_tls_of_sessions_with_their_hosts_fared() {
         .text("_smtp._tls.reports.test", "v=TLSRPTv1; rua=mailto:tls@reports.test")
         .text("_smtp._tls.plain.test", &format!("v=TLSRPTv1; rua=https://collector.test:{server_port}/v1"));
     let world = World::start(Plan { authorities: authority.trusted(), ..Plan::dns(zone.serve().await, port) }).await;
-    let keys = mail::dkim::generate(&node_server::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&node_server::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     world.change_directory(store("example.org", &keys).unwrap()).await;
     world.send(Some(ANN.0), &["a@good.test", "a@plain.test", "a@silent.test"]).await;
     world.drained().await;

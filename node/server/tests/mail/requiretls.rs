@@ -8,11 +8,11 @@ use crate::sink::{Script, Sink, Tls};
 use crate::world::{ANN, PASSWORD, Plan};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use mail::recipients::Resolved;
-use mail::retry::Retry;
+use mail_core::retry::Retry;
+use mail_flow::recipients::Resolved;
 use model::directory::view::Target;
-use protocols::address::Address;
-use protocols::smtp::{Mail, Recipient, Return};
+use protocols_base::address::Address;
+use protocols_smtp::{Mail, Recipient, Return};
 use std::collections::HashMap;
 use std::net::Ipv4Addr;
 

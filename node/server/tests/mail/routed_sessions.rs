@@ -7,13 +7,13 @@ use crate::{filters, sieve};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use cluster::SystemClock;
-use mail::recipients::Resolved;
-use mail::settings::{Overrides, Settings};
-use mail::spam::SpamFilter;
 use mail_api::admin::SettingSource;
+use mail_core::settings::{Overrides, Settings};
+use mail_flow::recipients::Resolved;
+use mail_junk::spam::SpamFilter;
 use model::directory::DirectoryCommand;
 use model::directory::view::Target;
-use protocols::address::Address;
+use protocols_base::address::Address;
 use std::sync::Arc;
 
 const MAIL: &str = "MAIL FROM:<bob@sender.example>";

@@ -6,7 +6,7 @@ use crate::world::{ANN, Plan, World, until};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hickory_resolver::proto::rr::RecordType;
-use mail::retry::Retry;
+use mail_core::retry::Retry;
 use model::queue::row::Progress;
 use node_server::dns::{Dns, DnsError};
 use node_server::outbound::queue::connection::Connector;

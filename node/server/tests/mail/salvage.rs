@@ -3,14 +3,14 @@
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan, World, until};
 use cluster::{Clock, SystemClock};
-use mail::accounts::Proposer;
-use mail::delivery::{Answers, Message};
-use mail::recipients::Resolved;
+use mail_core::accounts::Proposer;
+use mail_flow::delivery::{Answers, Message};
+use mail_flow::recipients::Resolved;
 use model::MessageId;
 use model::directory::view::Target;
 use model::salvage::Comparison;
-use protocols::address::Address;
-use protocols::smtp::{Mail, Recipient};
+use protocols_base::address::Address;
+use protocols_smtp::{Mail, Recipient};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -38,7 +38,7 @@ async fn a_delivery_of_both_histories_is_kept_once_unless_its_bodies_differ() {
         (World::start(Plan::relay(sink.address)).await, World::start(Plan::relay(sink.address)).await);
     assert_eq!(winner.accounts, loser.accounts);
     for (won, lost) in [("same", "same"), ("left", "lift")] {
-        let id = mail::ids::operation(SystemClock.now());
+        let id = mail_core::ids::operation(SystemClock.now());
         deliver(&winner, "winner", id, won).await;
         deliver(&loser, "loser", id, lost).await;
     }
@@ -50,9 +50,9 @@ async fn a_delivery_of_both_histories_is_kept_once_unless_its_bodies_differ() {
     }
 
     let stop = CancellationToken::new();
-    let runner = mail::runner::on_node(&winner.cluster, stop.clone());
+    let runner = mail_core::runner::on_node(&winner.cluster, stop.clone());
     let proposer = Proposer { cluster: winner.cluster.clone(), clock: Arc::new(SystemClock) };
-    mail::jobs::start(&runner, &proposer, Default::default(), Default::default());
+    mail_flow::jobs::start(&runner, &proposer, Default::default(), Default::default());
     until("nothing is set aside", || store.salvage_records().is_ok_and(|records| records.is_empty())).await;
 
     let inbox = winner.inbox(0);

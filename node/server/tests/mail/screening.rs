@@ -3,7 +3,7 @@
 use crate::dns::Zone;
 use crate::sessions::{Node, hand_over};
 use crate::world::{ANN, BEN, Plan};
-use mail::inbound::Thresholds;
+use mail_flow::inbound::Thresholds;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 use tokio::io::AsyncReadExt;

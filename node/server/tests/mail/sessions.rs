@@ -7,17 +7,17 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use cluster::SystemClock;
 use hickory_resolver::proto::rr::RecordType;
-use mail::auth::passwords::Passwords;
-use mail::body::Pieces;
-use mail::inbound::{Authenticator, DnsList, Greylist, Inbound, Screening};
-use mail::sending_rate::SendingRate;
+use mail_core::body::Pieces;
+use mail_flow::inbound::{Authenticator, DnsList, Greylist, Inbound, Screening};
+use mail_logins::auth::passwords::Passwords;
+use mail_logins::sending_rate::SendingRate;
 use node_server::dns::Dns;
 use node_server::net::{ListenerSpec, Network, NetworkOptions, Permits, Security};
 use node_server::outbound::queue::connection::{Connector, Stream};
 use node_server::outbound::queue::tls_policy::Demand;
 use node_server::servers::smtp::{Smtp, SmtpServices};
 use node_server::tls::{CertificateFiles, Tls, write_self_signed};
-use protocols::smtp::server::Service;
+use protocols_smtp::server::Service;
 use rustls::RootCertStore;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -107,7 +107,7 @@ impl Node {
             filters,
             streaks: Default::default(),
             container_gateway: Default::default(),
-            message_bytes_max: mail::limits::MESSAGE_BYTES_MAX,
+            message_bytes_max: mail_core::limits::MESSAGE_BYTES_MAX,
         });
         let everywhere = ["127.0.0.0/8".parse().unwrap()];
         let spec = |name, service| ListenerSpec {

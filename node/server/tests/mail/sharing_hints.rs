@@ -7,19 +7,19 @@ use crate::world::{ANN, BEN, PASSWORD, Plan, World, until};
 use bytes::Bytes;
 use cluster::{Clock, SystemClock};
 use futures::future::BoxFuture;
-use mail::accounts::Proposer;
-use mail::body::Pieces;
-use mail::dkim::KeyManager;
-use mail::dkim::Rotation;
-use mail::jobs::{Intervals, Jobs};
-use mail::mailbox::Mailboxes;
-use mail::mailbox::write_queue::Unsupervised;
-use mail::reports::ReportPoster;
-use mail::reports::Reporter;
-use mail::settings::{Overrides, Settings};
-use mail::sources::{Connector, LoginSource, Sources};
-use mail::spam::SpamFilter;
 use mail_api::admin::Source;
+use mail_core::accounts::Proposer;
+use mail_core::body::Pieces;
+use mail_core::dkim::KeyManager;
+use mail_core::dkim::Rotation;
+use mail_core::settings::{Overrides, Settings};
+use mail_flow::jobs::{Intervals, Jobs};
+use mail_flow::reports::ReportPoster;
+use mail_flow::reports::Reporter;
+use mail_junk::spam::SpamFilter;
+use mail_logins::sources::{Connector, LoginSource, Sources};
+use mail_mailbox::Mailboxes;
+use mail_mailbox::write_queue::Unsupervised;
 use model::directory::{self, registry};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
@@ -80,7 +80,7 @@ async fn start_jobs(world: &World, proposer: Proposer, stop: CancellationToken) 
         site: None::<String>.into(),
         intervals: Intervals::default(),
     };
-    jobs.start(&mail::runner::on_node(cluster, stop));
+    jobs.start(&mail_core::runner::on_node(cluster, stop));
 }
 
 async fn serve_imap(node: &Node, proposer: Proposer) -> Network {

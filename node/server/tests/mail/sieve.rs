@@ -102,8 +102,8 @@ async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;
     let (world, (account, _)) = (&node.world, node.world.accounts[0]);
-    let ann = protocols::address::Address::parse(ANN.0).unwrap();
-    let targets = [mail::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
+    let ann = protocols_base::address::Address::parse(ANN.0).unwrap();
+    let targets = [mail_flow::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
     let now = cluster::Clock::now(&cluster::SystemClock);
     let [blocked, queued, discarded] = [1, 2, 3].map(|number| model::MessageId::new(now, [number; 10]));
     // The first redirect cannot be queued, because its operation id has another answer.
@@ -126,8 +126,8 @@ async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
         (discarded, "keep;", true, 1),
     ] {
         filter(&node, script).await;
-        let (mail, body) = (protocols::smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
-        let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+        let (mail, body) = (protocols_smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
+        let arrival = mail_flow::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
         let results = world.delivery.deliver_queued(&arrival, &targets).await;
         assert_eq!((results[0].is_ok(), world.inbox(0).len()), (is_done, kept), "{script}");
     }
@@ -156,16 +156,16 @@ async fn a_clock_in_doubt_defers_a_possible_duplicate_for_its_account_alone() {
     node.world.accounts.push(neighbour);
     let world = &node.world;
     let targets = [(0, ANN.0), (2, "cem@example.org")].map(|(user, name)| {
-        let address = protocols::address::Address::parse(name).unwrap();
-        mail::recipients::LocalTarget::new(world.accounts[user].0, name.to_owned(), address, None)
+        let address = protocols_base::address::Address::parse(name).unwrap();
+        mail_flow::recipients::LocalTarget::new(world.accounts[user].0, name.to_owned(), address, None)
     });
     filter(&node, r#"require "duplicate"; if duplicate :seconds 86400 { discard; }"#).await;
-    let filters = mail::scripts::Filters::new(world.directory.clone(), "one".to_owned());
+    let filters = mail_flow::scripts::Filters::new(world.directory.clone(), "one".to_owned());
     let clock = std::sync::Arc::new(Doubted);
     let doubting =
-        mail::delivery::Delivery::new(world.cluster.clone(), clock, crate::world::quick(), Default::default())
+        mail_flow::delivery::Delivery::new(world.cluster.clone(), clock, crate::world::quick(), Default::default())
             .filtered_by(filters);
-    let arrival = |number| mail::scripts::Arrival {
+    let arrival = |number| mail_flow::scripts::Arrival {
         id: model::MessageId::new(cluster::Clock::now(&cluster::SystemClock), [number; 10]),
         mail: Default::default(),
         body: world.body(b"Message-ID: <1@x.test>\r\n\r\nhello\r\n"),
@@ -188,8 +188,8 @@ async fn a_redirect_that_is_interrupted_during_an_upgrade_is_sent_once_or_kept()
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
     let (world, (account, shard)) = (&node.world, node.world.accounts[0]);
-    let ann = protocols::address::Address::parse(ANN.0).unwrap();
-    let targets = [mail::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
+    let ann = protocols_base::address::Address::parse(ANN.0).unwrap();
+    let targets = [mail_flow::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
     let now = cluster::Clock::now(&cluster::SystemClock);
     let [blocked, by_old, by_new] = [1, 2, 3].map(|number| MessageId::new(now, [number; 10]));
     for shard in world.cluster.shards() {
@@ -205,10 +205,10 @@ async fn a_redirect_that_is_interrupted_during_an_upgrade_is_sent_once_or_kept()
     for (id, is_done, kept, redirected, told) in
         [(blocked, false, 0, 0, 0), (by_old, true, 1, 0, 0), (by_new, true, 1, 1, 1), (by_new, true, 1, 1, 1)]
     {
-        let sender = protocols::address::Address::parse("bob@sender.example").ok();
-        let mail = protocols::smtp::Mail { sender, ..Default::default() };
+        let sender = protocols_base::address::Address::parse("bob@sender.example").ok();
+        let mail = protocols_smtp::Mail { sender, ..Default::default() };
         let body = world.body(b"From: <bob@sender.example>\r\nSubject: once\r\n\r\nhello\r\n");
-        let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+        let arrival = mail_flow::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
         assert_eq!(world.delivery.deliver_queued(&arrival, &targets).await[0].is_ok(), is_done);
         world.drained().await;
         let copies = [world.inbox(0).len(), world.inbox(1).len(), world.folder(0, "Told").len()];
@@ -233,11 +233,11 @@ fn numbered(node: &Node, cause: model::MessageId, number: u64) -> model::Message
 
 /// Tries a queued message for ann under a script. Returns whether that succeeds, and the sizes of both inboxes.
 async fn attempt(node: &Node, id: model::MessageId, script: &str) -> (bool, [usize; 2]) {
-    let (world, ann) = (&node.world, protocols::address::Address::parse(ANN.0).unwrap());
-    let targets = [mail::recipients::LocalTarget::new(world.accounts[0].0, ANN.0.to_owned(), ann, None)];
+    let (world, ann) = (&node.world, protocols_base::address::Address::parse(ANN.0).unwrap());
+    let targets = [mail_flow::recipients::LocalTarget::new(world.accounts[0].0, ANN.0.to_owned(), ann, None)];
     filter(node, script).await;
-    let (mail, body) = (protocols::smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
-    let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+    let (mail, body) = (protocols_smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
+    let arrival = mail_flow::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
     let is_done = world.delivery.deliver_queued(&arrival, &targets).await[0].is_ok();
     world.drained().await;
     (is_done, [world.inbox(0).len(), world.inbox(1).len()])
@@ -261,7 +261,7 @@ async fn the_time_of_a_message_and_not_of_the_attempt_decides_whether_its_redire
             cluster.propose(GroupId::DIRECTORY, operations.next().unwrap(), command).await.unwrap();
         }
     }
-    for (at, is_numbered, redirected) in [(now, true, 1), (now + 2 * mail::limits::NUMBERED_MARGIN_MS, false, 2)] {
+    for (at, is_numbered, redirected) in [(now, true, 1), (now + 2 * mail_flow::limits::NUMBERED_MARGIN_MS, false, 2)] {
         let id = MessageId::new(at, [1; 10]);
         assert_eq!(attempt(&node, id, r#"redirect "ben@example.org";"#).await, (true, [0, redirected]));
         // An overlapping attempt that began before the activation proposes this operation.
@@ -436,7 +436,7 @@ async fn the_vacation_response_has_the_name_that_is_set_in_webmail() {
 pub fn failure(node: &Node) -> String {
     let (account, shard) = node.world.accounts[0];
     let rows = node.world.cluster.read_stale(shard).unwrap();
-    let failures = protocols::jmap::failures(&rows, account).unwrap();
+    let failures = protocols_jmap::failures(&rows, account).unwrap();
     let all = failures.iter().map(|(_, name, what)| format!("{name}, line {}: {}", what.line, what.description));
     all.collect()
 }

@@ -6,15 +6,15 @@ use crate::sieve::{deliver, filter};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
-use mail::dkim::Rotation;
-use mail::dkim::{DomainKey, KeyManager, KeyState, Record, read, states, store};
+use mail_core::dkim::Rotation;
+use mail_core::dkim::{DomainKey, KeyManager, KeyState, Record, read, states, store};
 use model::AccountId;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use node_server::dkim::SystemKeyGenerator;
 use node_server::dns::Dns;
-use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
-use protocols::smtp::{Body, Mail};
+use protocols_auth::dkim::{KeyRecord, SigningKey, Verifier, Word};
+use protocols_smtp::{Body, Mail};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ pub fn signatures(message: &str, keys: &[DomainKey]) -> usize {
     let mut verifier = Verifier::default();
     verifier.push(message.as_bytes());
     let verification = verifier.finish();
-    let good = |(signature, certain): (Option<&protocols::dkim::Signature>, Result<(), _>)| {
+    let good = |(signature, certain): (Option<&protocols_auth::dkim::Signature>, Result<(), _>)| {
         assert_eq!(certain, Ok(()), "{message}");
         let signature = signature.unwrap();
         let key = keys.iter().find(|key| key.selector == signature.selector).unwrap();
@@ -39,7 +39,7 @@ pub fn signatures(message: &str, keys: &[DomainKey]) -> usize {
 pub fn published(key: &DomainKey) -> String {
     use base64::Engine as _;
     let secret = base64::engine::general_purpose::STANDARD.decode(&key.secret).unwrap();
-    let algorithms = [protocols::dkim::Algorithm::RsaSha256, protocols::dkim::Algorithm::Ed25519Sha256];
+    let algorithms = [protocols_auth::dkim::Algorithm::RsaSha256, protocols_auth::dkim::Algorithm::Ed25519Sha256];
     let algorithm = algorithms.into_iter().find(|one| one.key_type() == key.kind).unwrap();
     SigningKey::new(algorithm, &secret).unwrap().record()
 }
@@ -50,7 +50,7 @@ async fn a_domain_signs_for_a_granted_author_and_not_for_one_that_was_only_logge
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;
     node.world.change_directory(DirectoryCommand::AddDomain { name: "shop.example".into() }).await;
-    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     for domain in ["example.org", "shop.example"] {
         node.world.change_directory(store(domain, &keys).unwrap()).await;
     }
@@ -82,7 +82,7 @@ async fn a_message_sent_on_behalf_of_another_is_not_signed_for_its_author() {
     use base64::Engine as _;
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;
-    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     node.world.change_directory(store("example.org", &keys).unwrap()).await;
     let (name, value) = (registry::FROM_CHECK, Some("sender".to_owned().into()));
     node.world.change_directory(DirectoryCommand::SetSetting { name, value }).await;
@@ -125,7 +125,7 @@ async fn submit(node: &Node, sender: &str, recipient: &str) {
 async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan { dns: Some(Zone::default().serve().await), ..Plan::relay(sink.address) }).await;
-    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     node.world.change_directory(store("example.org", &keys).unwrap()).await;
     let sent = async || {
         node.world.drained().await;
@@ -167,7 +167,7 @@ async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
 async fn owners_mail_and_reports_are_signed_and_forwarded_mail_is_not() {
     let sink = Sink::start(Script { content: ["550 no"].into(), ..Script::default() }).await;
     let world = World::start(Plan::relay(sink.address)).await;
-    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    let keys = mail_core::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     world.change_directory(store("example.org", &keys).unwrap()).await;
     let received =
         |with: &str| format!("Received: from x ([192.0.2.1])\r\n\tby node.example.org with {with} id 1;\r\n\tnow\r\n");

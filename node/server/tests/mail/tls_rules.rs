@@ -4,7 +4,7 @@ use crate::authority::Authority;
 use crate::dns::Zone;
 use crate::sink::{Script, Sink, Step, Tls};
 use crate::world::{ANN, Plan, World, until};
-use mail::retry::Retry;
+use mail_core::retry::Retry;
 use model::queue::row::Progress;
 use std::net::Ipv4Addr;
 use std::sync::Arc;

@@ -2,10 +2,10 @@
 
 use crate::world::{ANN, Plan, World, until};
 use cluster::SystemClock;
-use mail::accounts::{Account, Proposer};
-use mail::undelete::DeletedMail;
 use mail_api::undelete::DeletedKind::{self, Contacts, Events, Mail};
 use mail_api::undelete::Selection;
+use mail_core::accounts::{Account, Proposer};
+use mail_flow::undelete::DeletedMail;
 use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
 use model::directory::{DirectoryCommand, registry};
@@ -18,8 +18,8 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::{MailboxCommand, NewMessage, lookup, retained, row};
 use model::salvage::Comparison;
 use model::{BodyRef, Flags, GroupId};
-use protocols::StoreError;
-use protocols::dav::resource::{hash_of, uid_key};
+use protocols_base::store::StoreError;
+use protocols_dav::resource::{hash_of, uid_key};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -186,8 +186,8 @@ async fn an_outvoted_edit_is_named_in_the_audit_log_or_stays_set_aside() {
             assert_eq!(cluster.store().set_aside_from(loser.world.cluster.store(), &comparison).unwrap(), 3);
         }
         let stop = CancellationToken::new();
-        let runner = mail::runner::on_node(cluster, stop.clone());
-        mail::jobs::start(&runner, &winner.proposer, Default::default(), Default::default());
+        let runner = mail_core::runner::on_node(cluster, stop.clone());
+        mail_flow::jobs::start(&runner, &winner.proposer, Default::default(), Default::default());
         let left = || cluster.store().salvage_records().map(|all| all.iter().filter(|it| it.is_message).count()).ok();
         let is_done = || winner.event("b").is_some() && left() == Some(if is_undelete_on { 0 } else { 2 });
         until("the salvage has ended", is_done).await;

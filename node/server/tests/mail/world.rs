@@ -2,20 +2,20 @@
 
 use cluster::{Clock, Cluster, DirectoryState, StartOptions, SystemClock};
 use hickory_resolver::proto::dnssec::TrustAnchors;
-use mail::auth::passwords::Passwords;
-use mail::delivery::{Answers, Delivery, Message};
-use mail::directory::routing::{Relay, Routing, Rule};
-use mail::directory::{Directory, DirectorySource};
-use mail::dkim::SigningKeys;
-use mail::ids;
-use mail::queue::destinations::Destinations;
-use mail::queue::shares::Shares;
-use mail::queue::{Callout, ClaimTerms, Worker};
-use mail::recipients::Resolved;
-use mail::reports::Counts;
-use mail::reports::Reporter;
-use mail::retry::Retry;
-use mail::scripts::Filters;
+use mail_core::directory::routing::{Relay, Routing, Rule};
+use mail_core::directory::{Directory, DirectorySource};
+use mail_core::dkim::SigningKeys;
+use mail_core::ids;
+use mail_core::retry::Retry;
+use mail_flow::delivery::{Answers, Delivery, Message};
+use mail_flow::queue::pacing::destinations::Destinations;
+use mail_flow::queue::pacing::shares::Shares;
+use mail_flow::queue::{Callout, ClaimTerms, Worker};
+use mail_flow::recipients::Resolved;
+use mail_flow::reports::Counts;
+use mail_flow::reports::Reporter;
+use mail_flow::scripts::Filters;
+use mail_logins::auth::passwords::Passwords;
 use model::directory::DirectoryCommand;
 use model::directory::view::Target;
 use model::mailbox::{MailboxCommand, Rules, view};
@@ -33,10 +33,10 @@ use node_server::outbound::queue::route::Router;
 use node_server::outbound::queue::sender::Sender;
 use node_server::outbound::queue::sts::Policies;
 use node_server::reports::{HttpsPoster, Received};
-use protocols::address::Address;
-use protocols::reports::tls::{Fault, PolicyKind};
-use protocols::sasl::Password;
-use protocols::smtp::{Mail, Notify, Recipient};
+use protocols_auth::reports::tls::{Fault, PolicyKind};
+use protocols_base::address::Address;
+use protocols_base::sasl::Password;
+use protocols_smtp::{Mail, Notify, Recipient};
 use rustls::RootCertStore;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -65,7 +65,7 @@ pub struct World {
     /// Asks as the latest queue sends.
     pub callout: Option<Callout>,
     /// The refusals of relays.
-    pub streaks: mail::health::Streaks,
+    pub streaks: mail_core::health::Streaks,
     plan: Plan,
     queue: Option<Queue>,
     _data: tempfile::TempDir,
@@ -118,7 +118,7 @@ pub struct Plan {
     pub requires_name: bool,
     pub greylists: bool,
     /// Points from which a message is junk.
-    pub thresholds: Option<mail::inbound::Thresholds>,
+    pub thresholds: Option<mail_flow::inbound::Thresholds>,
     /// How long hosts wait for the greeting.
     pub greeting_delay: Duration,
     /// Where policy hosts listen, if policies of other domains are to be heeded.
@@ -249,7 +249,7 @@ impl World {
         let dns = dns.validating(plan.anchors.clone()).unwrap();
         let policies = plan.policies.map(|port| policies(port, dns.clone(), plan.authorities.clone()));
         let shares = Shares::new(self.directory.clone(), self.cluster.clone());
-        let outside: Arc<dyn mail::queue::Outside> = Arc::new(Sender {
+        let outside: Arc<dyn mail_flow::queue::Outside> = Arc::new(Sender {
             logins: Logins::new(dns.clone(), plan.authorities.clone()).unwrap(),
             router: Router::new(dns, "node.example.org", plan.port)
                 .among(vec![OTHER_NODE.to_owned()].into())
@@ -280,7 +280,7 @@ impl World {
             claims: ClaimTerms::default(),
             metrics: Arc::default(),
         };
-        let runner = mail::runner::on_node(&self.cluster, Default::default());
+        let runner = mail_core::runner::on_node(&self.cluster, Default::default());
         self.queue = Some(Queue::start(worker, &runner).await.unwrap());
     }
 
@@ -306,7 +306,7 @@ impl World {
     /// What was counted of sessions with the hosts of a domain: the kind of each policy, sessions that went well, and faults.
     pub fn sessions(&self, domain: &str) -> Vec<(PolicyKind, u64, Vec<Fault>)> {
         let slices =
-            (0..mail::limits::reports::REPORTS_SLICES).map(|slice| self.counts.slice(self.counts.today(), slice));
+            (0..mail_flow::limits::reports::REPORTS_SLICES).map(|slice| self.counts.slice(self.counts.today(), slice));
         let policies =
             slices.filter_map(|mut day| day.sessions.domains.remove(domain)).flat_map(|(_, policies)| policies);
         let faults = policies.map(|(policy, sessions)| {

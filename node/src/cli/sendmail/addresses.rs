@@ -4,9 +4,9 @@
 use super::commas::{names_with_at, with_commas};
 use super::status::{Fault, Status};
 use node_server::limits::spool::RECIPIENTS_MAX;
-use protocols::address::Address;
-use protocols::limits::mime::ADDRESSES_MAX;
-use protocols::mime;
+use protocols_base::address::Address;
+use protocols_base::limits::mime::ADDRESSES_MAX;
+use protocols_base::mime;
 use std::collections::BTreeSet;
 
 /// The addresses of a list in the syntax of RFC 5322 section 3.4. Those without a domain stay so.

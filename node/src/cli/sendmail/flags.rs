@@ -1,7 +1,7 @@
 //! The flags of Postfix's sendmail(1), read as getopt(3) does. Flags may also follow recipients.
 
-use protocols::limits::smtp::ENVELOPE_ID_BYTES_MAX;
-use protocols::smtp::{Notify, Return, xtext};
+use protocols_smtp::limits::smtp::ENVELOPE_ID_BYTES_MAX;
+use protocols_smtp::{Notify, Return, xtext};
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;

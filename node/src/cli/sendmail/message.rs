@@ -3,10 +3,10 @@
 
 use super::addresses;
 use super::status::{Fault, Status};
-use mail::limits::MESSAGE_BYTES_MAX;
+use mail_core::limits::MESSAGE_BYTES_MAX;
 use node_server::spool::{Draft, Envelope, Spool};
-use protocols::mime;
-use protocols::smtp::server::{Event, Intake};
+use protocols_base::mime;
+use protocols_smtp::server::{Event, Intake};
 
 /// Dropping it leaves nothing in the spool.
 pub struct Message<'a> {

@@ -1,7 +1,7 @@
 //! `newaliases`. A line that is skipped does not make it fail, but a node that is unavailable does.
 
 use super::status::{Fault, Status};
-use crate::migration::aliases::{self, Record, Skipped};
+use migration::aliases::{self, Record, Skipped};
 use node_server::admin::{Client, ClientError};
 use std::io;
 use std::path::Path;

@@ -5,13 +5,13 @@ use super::flags::Flags;
 use super::message::Message;
 use super::status::{Fault, Status};
 use super::user::User;
-use mail::limits::MESSAGE_BYTES_MAX;
+use mail_core::limits::MESSAGE_BYTES_MAX;
 use node_server::config::default_hostname;
 use node_server::limits::spool::RECIPIENTS_MAX;
 use node_server::spool::{Envelope, Spool};
-use protocols::address::Address;
-use protocols::smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
-use protocols::smtp::{self, Body, EnhancedCode, Reply, xtext};
+use protocols_base::address::Address;
+use protocols_smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
+use protocols_smtp::{Body, EnhancedCode, Reply, xtext};
 use std::io::{self, BufRead, Write};
 
 /// Marks addresses that came without a domain, which only the node knows (RFC 2606).
@@ -153,7 +153,7 @@ impl Session<'_> {
 }
 
 /// The spool has one NOTIFY for all recipients; where theirs differ, the default applies.
-fn envelope(given: &smtp::Envelope, full_name: Option<String>) -> Envelope {
+fn envelope(given: &protocols_smtp::Envelope, full_name: Option<String>) -> Envelope {
     let first = given.recipients.first().and_then(|to| to.notify);
     let notify = first.filter(|_| given.recipients.iter().all(|to| to.notify == first));
     Envelope {

@@ -1,13 +1,13 @@
 //! Has the node run the steps that change the cluster (`mail_operations::admin::setup`), and reports them.
 
 use super::plan::Plan;
-use crate::cli::address::warn;
 use crate::cli::exit::Failure;
 use crate::cli::listing::print;
+use crate::cli::people::address::warn;
 use crate::cli::run::weakness;
 use crate::cli::settings::override_note;
-use mail::directory::routing::Relay;
 use mail_api::admin::{SettingsEdit, SetupAdministrator, SetupDomain, command};
+use mail_core::directory::routing::Relay;
 use node_server::boot::PASSWORD_FILE;
 use std::{fs, io};
 

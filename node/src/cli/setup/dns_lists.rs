@@ -2,11 +2,12 @@
 
 use super::plan::Plan;
 use super::questions::offer;
-use crate::cli::address::warn;
 use crate::cli::exit::Failure;
+use crate::cli::flow::spam::dns_lists::{KeyFile, ids, or_all};
 use crate::cli::listing::print;
-use crate::cli::spam::dns_lists::{KeyFile, ids, or_all};
-use crate::cli::{doctor, password};
+use crate::cli::operation::doctor;
+use crate::cli::people::address::warn;
+use crate::cli::people::password;
 use clap::Args;
 use mail_api::admin::{DnsListChoice, DnsListState, SettingTexts, command};
 use mail_operations::admin::suggested_lists::{self, SUGGESTED};

@@ -14,7 +14,7 @@ mod relay;
 
 use super::arguments::PasswordSource;
 use super::exit::{Exit, Failure};
-use super::{doctor, systemd};
+use super::operation::{doctor, systemd};
 use clap::Args;
 use mail_api::admin::{Command, command};
 use node_server::admin::{Client, ClientError, StatusReport};

@@ -3,11 +3,11 @@
 use super::SetupArguments;
 use super::questions::{ask, confirm};
 use crate::cli::arguments::PasswordSource;
-use crate::cli::password::Mismatch;
+use crate::cli::people::password::Mismatch;
 use crate::cli::run::given;
-use mail::directory::{is_single, local_domain, normalise_new_address};
-use mail::ip::is_public;
 use mail_api::admin::{AcmeOptions, DnsListChoice, SettingTexts};
+use mail_core::directory::{is_single, local_domain, normalise_new_address};
+use mail_core::ip::is_public;
 use mail_operations::admin::setup::full_hostname;
 use mail_operations::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use model::directory::domain_of;

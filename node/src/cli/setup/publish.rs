@@ -2,9 +2,9 @@
 
 use super::plan::Plan;
 use super::{pause, status};
-use crate::cli::doctor;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::print;
+use crate::cli::operation::doctor;
 use mail_api::admin::{DoctorRequest, ErrorKind, Finding, SetupProgress, command};
 use mail_operations::doctor::result;
 use node_server::admin::{Client, ClientError};

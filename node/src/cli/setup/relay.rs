@@ -1,12 +1,12 @@
 //! The relay through which a new site sends its mail, where port 25 is closed or its address is blocked.
 
 use super::questions::ask;
-use crate::cli::password;
+use crate::cli::people::password;
 use clap::Args;
-use mail::directory::routing::{OauthClient, Provider};
-use mail::host_port::{HostPort, hostname, relay_host};
-use mail::settings::Values;
 use mail_api::admin::SettingTexts;
+use mail_core::directory::routing::{OauthClient, Provider};
+use mail_core::host_port::{HostPort, hostname, relay_host};
+use mail_core::settings::Values;
 use node_server::config::read_logins;
 use std::io::{self, IsTerminal};
 use std::path::Path;

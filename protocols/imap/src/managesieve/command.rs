@@ -1,7 +1,7 @@
 //! From a whole command, literals in place, to its arguments (RFC 5804 section 4).
 
 use super::scripts::Request;
-use crate::imap::parser::cursor::{Cursor, ParseError, Parsed, syntax};
+use crate::parser::cursor::{Cursor, ParseError, Parsed, syntax};
 use protocols_base::script_name::script_name;
 
 /// A command with its arguments.

@@ -5,11 +5,11 @@ use super::config::Config;
 use super::event::{CloseReason, Event, Refusal};
 use super::response::{finish, string};
 use super::scripts::{Reply, Request, ScriptError};
-use crate::imap::parser::cursor::Cursor;
-use crate::imap::parser::framing::{Frame, Framer, LiteralHead};
 use crate::limits::managesieve::{
     BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX,
 };
+use crate::parser::cursor::Cursor;
+use crate::parser::framing::{Frame, Framer, LiteralHead};
 use bytes::{Buf, BytesMut};
 use protocols_base::http_request;
 use protocols_base::limits::scripts::{SIEVE_SCRIPTS_MAX, size_refusal};

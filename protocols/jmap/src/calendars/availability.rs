@@ -1,12 +1,12 @@
 //! Principal/getAvailability, by address. The caller reads the busy time, which is in another account.
 
-use crate::jmap::arguments::{self, Moment};
-use crate::jmap::error::MethodError;
+use crate::arguments::{self, Moment};
+use crate::error::MethodError;
 use chrono::DateTime;
-use protocols_dav::dav::schedule::Availability;
 use protocols_dav::limits::dav::FREE_BUSY_DAYS_MAX;
-use protocols_ical::ical::free_busy::Busy;
-use protocols_ical::ical::time::{DAY_SECONDS, Range};
+use protocols_dav::schedule::Availability;
+use protocols_ical::free_busy::Busy;
+use protocols_ical::time::{DAY_SECONDS, Range};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -3,14 +3,14 @@
 pub(super) mod default_alerts;
 
 use super::{Access, Members, share};
-use crate::jmap::arguments::read;
-use crate::jmap::calendar_call::Subject;
-use crate::jmap::error::MethodError;
-use crate::jmap::standard::{self, Get, Wanted};
+use crate::arguments::read;
+use crate::calendar_call::Subject;
+use crate::error::MethodError;
+use crate::standard::{self, Get, Wanted};
 use chrono::DateTime;
 use default_alerts::{WITH_TIME, WITHOUT_TIME};
-use protocols_dav::dav::subscription::Subscription;
-use protocols_dav::dav::{Collection, Element, Name, Rights, sharing};
+use protocols_dav::subscription::Subscription;
+use protocols_dav::{Collection, Element, Name, Rights, sharing};
 use serde_json::{Value, json};
 
 pub const COLOR: Name = Name::apple("calendar-color");

@@ -4,16 +4,16 @@ use super::calendar_get::default_alerts::{self, WITH_TIME, WITHOUT_TIME};
 use super::calendar_get::{COLOR, ORDER, SUBSCRIPTION, hidden, is_color, show};
 use super::set::Planned;
 use super::{Access, Members, share};
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use bytes::Bytes;
 use model::hex;
 use model::mailbox::journal::Kind;
-use protocols_dav::dav::subscription::{self, FeedUrl};
-use protocols_dav::dav::write::set_properties;
-use protocols_dav::dav::{
+use protocols_dav::limits::dav::COLLECTION_NAME_BYTES_MAX;
+use protocols_dav::subscription::{self, FeedUrl};
+use protocols_dav::write::set_properties;
+use protocols_dav::{
     Collection, Element, Error, Headers, Method, Name, Path, Rights, Segment, Service, Step, User, sharing,
 };
-use protocols_dav::limits::dav::COLLECTION_NAME_BYTES_MAX;
 use serde_json::{Value, json};
 
 const IS_PUBLIC: &str = "isPublic";

@@ -1,7 +1,7 @@
 //! CalDAV's errors as those of a method or of one object. They keep their text.
 
-use crate::jmap::error::{MethodError, SetError};
-use protocols_dav::dav::Error;
+use crate::error::{MethodError, SetError};
+use protocols_dav::Error;
 
 impl From<Error> for MethodError {
     fn from(error: Error) -> MethodError {

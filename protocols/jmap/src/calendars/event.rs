@@ -1,14 +1,14 @@
 //! A stored event as one user sees it, and the ids of events and their occurrences.
 
 use super::Access;
-use crate::jmap::error::MethodError;
+use crate::error::MethodError;
 use model::mailbox::dav::{self, Stored};
 use model::mailbox::journal::Kind;
-use protocols_dav::dav::{Collection, Details, Error, resource};
-use protocols_ical::ical::content::{Component, Property};
-use protocols_ical::ical::itip::{self, Role};
-use protocols_ical::ical::object::{ComponentKind, Object};
-use protocols_ical::ical::zone::{self, Zones};
+use protocols_dav::{Collection, Details, Error, resource};
+use protocols_ical::content::{Component, Property};
+use protocols_ical::itip::{self, Role};
+use protocols_ical::object::{ComponentKind, Object};
+use protocols_ical::zone::{self, Zones};
 
 pub struct Event<'a> {
     pub calendar: &'a Collection,

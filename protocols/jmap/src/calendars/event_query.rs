@@ -2,22 +2,22 @@
 
 use super::event::{self, Event};
 use super::{Access, Members};
-use crate::jmap::arguments::read;
-use crate::jmap::calendar_call::Subject;
-use crate::jmap::error::MethodError;
-use crate::jmap::standard::Query;
+use crate::arguments::read;
+use crate::calendar_call::Subject;
+use crate::error::MethodError;
 use crate::jscalendar;
 use crate::limits::calendars::{OCCURRENCES_PER_SERIES_MAX, QUERIED_EVENTS_MAX};
 use crate::limits::jmap::RESULTS_MAX;
+use crate::standard::Query;
 use model::mailbox::dav::{self, Span};
 use model::mailbox::journal::Kind;
-use protocols_dav::dav::Collection;
-use protocols_dav::dav::resource::uid_key;
+use protocols_dav::Collection;
 use protocols_dav::limits::dav::{MATCH_TEXT_BYTES_MAX, STEPS_PER_REQUEST_MAX};
-use protocols_ical::ical::content::Component;
-use protocols_ical::ical::recurrence::{self, Budget};
-use protocols_ical::ical::time::{Form, Range, Time};
-use protocols_ical::ical::zone::Zones;
+use protocols_dav::resource::uid_key;
+use protocols_ical::content::Component;
+use protocols_ical::recurrence::{self, Budget};
+use protocols_ical::time::{Form, Range, Time};
+use protocols_ical::zone::Zones;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

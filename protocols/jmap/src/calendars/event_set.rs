@@ -4,16 +4,16 @@
 use super::event::{self, Event};
 use super::set::{Options, Planned, Reach};
 use super::{Access, Members};
-use crate::jmap::error::SetError;
-use crate::jmap::patch::unescape;
+use crate::error::SetError;
 use crate::jscalendar::{self, Edited, Editor, Scope, Viewer};
+use crate::patch::unescape;
 use bytes::Bytes;
 use model::hex;
 use model::mailbox::dav::{self, ResourceAction};
 use model::mailbox::journal::Kind;
-use protocols_dav::dav::resource::uid_key;
-use protocols_dav::dav::{Collection, Error, Headers, Method, Path, Plan, Service, Step, User};
-use protocols_ical::ical::object::Object;
+use protocols_dav::resource::uid_key;
+use protocols_dav::{Collection, Error, Headers, Method, Path, Plan, Service, Step, User};
+use protocols_ical::object::Object;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

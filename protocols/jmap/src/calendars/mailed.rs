@@ -2,13 +2,13 @@
 //! /apply.
 
 use super::event;
-use crate::jmap::calendar_call::Answer;
-use crate::jmap::error::MethodError;
+use crate::calendar_call::Answer;
+use crate::error::MethodError;
 use crate::jscalendar::occurrence_key;
-use protocols_dav::dav::schedule::{self, Answered, Applied, Choice, Counterpart, Inspection, Standing, Wishes};
-use protocols_dav::dav::{Context, Error, Plan, Store};
-use protocols_ical::ical::attached::Attached;
-use protocols_ical::ical::zone::Zones;
+use protocols_dav::schedule::{self, Answered, Applied, Choice, Counterpart, Inspection, Standing, Wishes};
+use protocols_dav::{Context, Error, Plan, Store};
+use protocols_ical::attached::Attached;
+use protocols_ical::zone::Zones;
 use serde_json::{Value, json};
 
 /// The plan, and the response once it is committed. `inviter` is the invitation's authenticated sender.

@@ -17,16 +17,16 @@ pub use availability::GetAvailability;
 pub use mailed::{answer, apply, inspect};
 pub use set::{Change, Outcome, Set};
 
-use crate::jmap::arguments;
-use crate::jmap::calendar_call::{Reading, Subject};
-use crate::jmap::calendar_states::CalendarStates;
-use crate::jmap::error::MethodError;
-use crate::jmap::standard::GetChanges;
+use crate::arguments;
+use crate::calendar_call::{Reading, Subject};
+use crate::calendar_states::CalendarStates;
+use crate::error::MethodError;
+use crate::standard::GetChanges;
 use bytes::Bytes;
 use model::ReadError;
 use model::mailbox::sharing::Grantee;
-use protocols_dav::dav::{self, Collection, Context, Headers, Method, Path, Request, Service, Step, Store, User};
-use protocols_ical::ical::object::ComponentKind;
+use protocols_dav::{Collection, Context, Headers, Method, Path, Request, Service, Step, Store, User};
+use protocols_ical::object::ComponentKind;
 use serde_json::{Map, Value, json};
 
 type Members = Map<String, Value>;
@@ -45,7 +45,7 @@ pub struct Access<'a> {
 impl Access<'_> {
     /// Those that the user may read. Without any, the account does not exist for a guest.
     pub fn calendars(&self) -> Result<Vec<Collection>, MethodError> {
-        let mut calendars = dav::collection::list(self.store, self.context, Service::Calendars)?;
+        let mut calendars = protocols_dav::collection::list(self.store, self.context, Service::Calendars)?;
         calendars.retain(takes_events);
         if calendars.is_empty() && self.context.is_guest() {
             return Err(MethodError::no_account("accountNotFound"));
@@ -68,8 +68,8 @@ impl Access<'_> {
     }
 
     /// The next step of a CalDAV request.
-    fn request(&self, method: Method, path: Path, headers: Headers, body: Bytes) -> Result<Step, dav::Error> {
-        dav::write(self.store, self.context, &Request { method, path, headers, body })
+    fn request(&self, method: Method, path: Path, headers: Headers, body: Bytes) -> Result<Step, protocols_dav::Error> {
+        protocols_dav::write(self.store, self.context, &Request { method, path, headers, body })
     }
 }
 

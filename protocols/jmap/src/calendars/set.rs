@@ -1,11 +1,11 @@
 //! The arguments and the response of Calendar/set and CalendarEvent/set. Each change is a transaction of its own.
 
 use super::{Access, Members, calendar_set, event_set, share};
-use crate::jmap::arguments::{check_set_size, read};
-use crate::jmap::calendar_call::Subject;
-use crate::jmap::error::{MethodError, SetError};
-use crate::jmap::standard::or_null;
-use protocols_dav::dav::Plan;
+use crate::arguments::{check_set_size, read};
+use crate::calendar_call::Subject;
+use crate::error::{MethodError, SetError};
+use crate::standard::or_null;
+use protocols_dav::Plan;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,10 +1,10 @@
 //! The property `shareWith` of a calendar: CalDAV's four levels of rights, by address or group.
 
 use super::{Access, Members};
-use crate::jmap::error::{MethodError, SetError};
-use crate::jmap::patch;
+use crate::error::{MethodError, SetError};
+use crate::patch;
 use model::mailbox::sharing::Grantee;
-use protocols_dav::dav::{Collection, Rights, sharing};
+use protocols_dav::{Collection, Rights, sharing};
 use serde_json::{Value, json};
 
 pub const NAME: &str = "shareWith";

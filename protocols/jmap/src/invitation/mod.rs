@@ -1,13 +1,13 @@
 //! The Email property `invitation`: what the calendar part of a message says (RFC 5545, RFC 5546), for people.
 
-use protocols_ical::ical::attached::Attached;
-use protocols_ical::ical::content::{Component, Property};
-use protocols_ical::ical::object::{ComponentKind, Object};
-use protocols_ical::ical::recurrence::edit::{RuleText, Times};
-use protocols_ical::ical::time::{DAY_SECONDS, Form, Time, civil, seconds};
-use protocols_ical::ical::zone::Zones;
-use protocols_ical::ical::{itip, links};
+use protocols_ical::attached::Attached;
+use protocols_ical::content::{Component, Property};
 use protocols_ical::limits::ical::DESCRIBED_INSTANCES_MAX;
+use protocols_ical::object::{ComponentKind, Object};
+use protocols_ical::recurrence::edit::{RuleText, Times};
+use protocols_ical::time::{DAY_SECONDS, Form, Time, civil, seconds};
+use protocols_ical::zone::Zones;
+use protocols_ical::{itip, links};
 use serde_json::{Value, json};
 
 /// What a reply repeats of the event (RFC 5546 section 3.2.3).

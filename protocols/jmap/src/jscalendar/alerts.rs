@@ -2,10 +2,10 @@
 //! never touched.
 
 use super::{Viewer, invalid, short_id, times};
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use crate::limits::jscalendar::ALERTS_MAX;
-use protocols_ical::ical::content::{Component, Property};
-use protocols_ical::ical::time::{Duration, Time, format_utc, seconds};
+use protocols_ical::content::{Component, Property};
+use protocols_ical::time::{Duration, Time, format_utc, seconds};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

@@ -5,15 +5,15 @@
 use super::change::Change;
 use super::show::{find, subject};
 use super::{Edited, Editor, Scope, invalid, participants, rules};
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use crate::limits::jscalendar::EVENT_UID_BYTES_MAX;
-use protocols_ical::ical::content::{Component, Invalid, Property, as_text};
-use protocols_ical::ical::itip;
-use protocols_ical::ical::object::{ComponentKind, Object, empty_calendar};
-use protocols_ical::ical::recurrence::edit::{self, Refusal, RuleText, Times};
-use protocols_ical::ical::recurrence::{self, Budget, Occurrence};
-use protocols_ical::ical::time::{Form, Time, format_utc};
-use protocols_ical::ical::zone::Zones;
+use protocols_ical::content::{Component, Invalid, Property, as_text};
+use protocols_ical::itip;
+use protocols_ical::object::{ComponentKind, Object, empty_calendar};
+use protocols_ical::recurrence::edit::{self, Refusal, RuleText, Times};
+use protocols_ical::recurrence::{self, Budget, Occurrence};
+use protocols_ical::time::{Form, Time, format_utc};
+use protocols_ical::zone::Zones;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 

@@ -2,11 +2,11 @@
 
 use super::show::subject;
 use super::{Viewer, participants, times};
-use protocols_ical::ical::links::{self, Link};
-use protocols_ical::ical::object::Object;
-use protocols_ical::ical::recurrence::edit::Times;
-use protocols_ical::ical::recurrence::{self, Budget, Occurrence};
-use protocols_ical::ical::zone::Zones;
+use protocols_ical::links::{self, Link};
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::edit::Times;
+use protocols_ical::recurrence::{self, Budget, Occurrence};
+use protocols_ical::zone::Zones;
 use serde_json::{Map, Value, json};
 
 const WEB_LINKS: &str = "webLinks";

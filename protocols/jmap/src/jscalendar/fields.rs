@@ -1,9 +1,9 @@
 //! The properties that are one line of text each, and `locations`.
 
 use super::invalid;
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use crate::limits::jscalendar::COLOR_BYTES_MAX;
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

@@ -17,7 +17,7 @@ pub use edit::{create, destroy, update};
 pub use extensions::{EXTENSIONS, show_extensions};
 pub use show::{PROPERTIES, find, matches_text, occurrence_key, show};
 
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 
 /// The user whose calendar holds the event.
 #[derive(Clone, Copy)]

@@ -2,12 +2,12 @@
 //! without one is never touched.
 
 use super::{Viewer, invalid, short_id};
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use protocols_base::address::Address;
-use protocols_ical::ical::content::{Component, Property};
-use protocols_ical::ical::itip;
-use protocols_ical::ical::object::Object;
+use protocols_ical::content::{Component, Property};
+use protocols_ical::itip;
 use protocols_ical::limits::ical::ATTENDEES_PER_INSTANCE_MAX;
+use protocols_ical::object::Object;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,12 +1,12 @@
 //! `recurrenceRules` (RFC 8984 section 4.3.3) and RRULE.
 
 use super::{invalid, times};
-use crate::jmap::error::SetError;
-use protocols_ical::ical::content::Component;
-use protocols_ical::ical::recurrence::edit::{RuleText, Times, in_form};
-use protocols_ical::ical::time::{Form, Time};
-use protocols_ical::ical::zone::Zones;
+use crate::error::SetError;
+use protocols_ical::content::Component;
 use protocols_ical::limits::ical::RULES_MAX;
+use protocols_ical::recurrence::edit::{RuleText, Times, in_form};
+use protocols_ical::time::{Form, Time};
+use protocols_ical::zone::Zones;
 use serde_json::{Map, Value, json};
 
 pub const NAME: &str = "recurrenceRules";

@@ -2,13 +2,13 @@
 
 use super::fields::{self, FIELDS, LOCATIONS};
 use super::{Viewer, alerts, participants, rules, times};
-use protocols_ical::ical::content::{Component, Property};
-use protocols_ical::ical::itip;
-use protocols_ical::ical::object::Object;
-use protocols_ical::ical::recurrence::edit::Times;
-use protocols_ical::ical::recurrence::{self, Budget, Occurrence, TooManyInstances};
-use protocols_ical::ical::time::{Form, Time, format_utc};
-use protocols_ical::ical::zone::Zones;
+use protocols_ical::content::{Component, Property};
+use protocols_ical::itip;
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::edit::Times;
+use protocols_ical::recurrence::{self, Budget, Occurrence, TooManyInstances};
+use protocols_ical::time::{Form, Time, format_utc};
+use protocols_ical::zone::Zones;
 use serde_json::{Map, Value, json};
 
 pub const PROPERTIES: &[&str] = &[

@@ -1,10 +1,10 @@
 //! `start`, `duration`, `timeZone` and `showWithoutTime`, and how JSCalendar writes times (RFC 8984 section 1.4).
 
 use super::invalid;
-use crate::jmap::error::SetError;
-use protocols_ical::ical::recurrence::edit::{Times, in_form};
-use protocols_ical::ical::time::{DAY_SECONDS, Duration, Form, Time, seconds};
-use protocols_ical::ical::zone::{self, Zones};
+use crate::error::SetError;
+use protocols_ical::recurrence::edit::{Times, in_form};
+use protocols_ical::time::{DAY_SECONDS, Duration, Form, Time, seconds};
+use protocols_ical::zone::{self, Zones};
 use serde_json::{Map, Value};
 
 pub const NAMES: [&str; 4] = ["start", "duration", "timeZone", "showWithoutTime"];

@@ -4,7 +4,7 @@
 use super::properties::CodePages;
 use super::{Card, Remarks, into_jscontact, properties, tidy, version};
 use crate::limits::contacts::{DERIVED_BYTES_MAX, DERIVED_LINES_MAX, PICTURE_BYTES_MAX, SHORT_LINE_BYTES_MAX};
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 
 /// The start of an item's key that names its line, such as `L7`.
 const LINE_KEY: char = 'L';

@@ -1,7 +1,7 @@
 //! What a JSContact card says, as properties of vCard 3.0 in one spelling, so that two cards can be compared.
 
 use super::{Card, reduce, render, version};
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -8,7 +8,7 @@ use super::facts::{self, Fact, elements, is_blank};
 use super::properties::basic_timestamp;
 use super::version::{self, APPLE_KIND, APPLE_MEMBER, APPLE_OMIT_YEAR, set_values, types, values};
 use crate::limits::contacts::PAIRED_LINES_MAX;
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::cmp::Reverse;

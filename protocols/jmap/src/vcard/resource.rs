@@ -3,7 +3,7 @@
 
 use super::properties::CodePages;
 use super::{Card, Entry, Remarks, Unreadable, facts, patch, properties, read, version};
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
 use serde_json::Value;
 

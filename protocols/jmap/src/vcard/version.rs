@@ -2,7 +2,7 @@
 
 use super::facts::is_blank;
 use super::properties::{PICTURES, basic_timestamp};
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::content::{Component, Property};
 
 pub(super) const APPLE_KIND: &str = "X-ADDRESSBOOKSERVER-KIND";
 pub(super) const APPLE_MEMBER: &str = "X-ADDRESSBOOKSERVER-MEMBER";

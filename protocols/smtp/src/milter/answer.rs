@@ -1,7 +1,7 @@
 //! What filters answer.
 
 use crate::limits::milter::{PATH_BYTES_MAX, VALUE_BYTES_MAX};
-use crate::smtp::{EnhancedCode, Notify, Reply};
+use crate::{EnhancedCode, Notify, Reply};
 
 /// The filter broke the protocol: nothing it says later can be understood.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

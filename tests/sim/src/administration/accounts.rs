@@ -9,12 +9,12 @@ use crate::world::admin_node::Node;
 use crate::world::administration::{Administration, DOMAIN};
 use crate::world::application::pieces;
 use cluster::runtime::sleep;
-use mail::body::BodyWriter;
-use mail::recipients::LocalTarget;
-use mail::scripts::Arrival;
 use mail_api::admin::{AdminCommand, ImportItem, ImportOutcome, command};
-use protocols::address::Address;
-use protocols::smtp::Mail;
+use mail_core::body::BodyWriter;
+use mail_flow::recipients::LocalTarget;
+use mail_flow::scripts::Arrival;
+use protocols_base::address::Address;
+use protocols_smtp::Mail;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -8,13 +8,13 @@ use crate::world::administration::DOMAIN;
 use crate::world::application::pieces;
 use crate::world::{LOOK, World};
 use cluster::runtime::sleep;
-use mail::body::BodyWriter;
-use mail::recipients::LocalTarget;
-use mail::scripts::Arrival;
+use mail_core::body::BodyWriter;
+use mail_flow::recipients::LocalTarget;
+use mail_flow::scripts::Arrival;
 use model::mailbox::view;
 use model::{MessageId, Read, ReadError};
-use protocols::address::Address;
-use protocols::smtp::Mail;
+use protocols_base::address::Address;
+use protocols_smtp::Mail;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -7,7 +7,7 @@ use crate::world::admin_node::Node;
 use crate::world::administration::DOMAIN;
 use crate::world::{LOOK, World};
 use cluster::runtime::{Instant, sleep};
-use mail::accounts::Account;
+use mail_core::accounts::Account;
 use model::mailbox::view::{self, FolderView};
 use model::mailbox::{MailboxCommand, StoreMode, row};
 use model::{Flags, Read, ReadError, Reply, UidSet};

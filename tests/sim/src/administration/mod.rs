@@ -1,4 +1,4 @@
-//! Seeds with an administrator. Every node runs `mail_operations::admin` and `mail::jobs` over its own replica of the directory.
+//! Seeds with an administrator. Every node runs `mail_operations::admin` and `mail_flow::jobs` over its own replica of the directory.
 //! Some of these seeds have mail clients too, whose accounts `users` adds to the directory.
 //!
 //! ```text
@@ -30,10 +30,10 @@ use crate::world::{LOOK, World, reports};
 use cluster::runtime::sleep;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::limits::ADMIN_PROPOSE_TIMEOUT;
-use mail::replication::propose::propose_until;
 use mail_api::AdminService;
 use mail_api::admin::{AdminCommand, AdminReply, Caller, command};
+use mail_core::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail_core::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, Reply};
 use std::sync::Arc;

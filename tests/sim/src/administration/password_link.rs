@@ -4,8 +4,8 @@
 use super::on;
 use crate::world::World;
 use futures::future::join_all;
-use mail::limits::ADMIN_PROPOSE_TIMEOUT;
-use mail::replication::propose::propose_until;
+use mail_core::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail_core::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::directory::password_link::PasswordLink;
 use model::{Command, Feature, GroupId, Reply};

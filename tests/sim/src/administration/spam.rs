@@ -61,7 +61,7 @@ async fn learn(world: &World, mut samples: Vec<Sample>) -> bool {
 fn sample(account: Option<AccountId>, number: u64, is_spam: bool) -> Sample {
     let text = format!("Subject: message{number}\r\n\r\n{}\r\n", ["cheap pills", "meeting notes"][number as usize % 2]);
     let label = if is_spam { Label::Spam } else { Label::Ham };
-    mail::spam::sample(
+    mail_junk::spam::sample(
         &spam::Excerpt::of(text.as_bytes()),
         account,
         label,

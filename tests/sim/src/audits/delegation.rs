@@ -4,9 +4,9 @@
 use crate::world::delegation::{Count, delegator};
 use crate::world::{LOOK, World, shard_of};
 use cluster::runtime::sleep;
-use mail::delegation::Target;
+use mail_core::delegation::Target;
 use model::AccountId;
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use std::sync::Arc;
 
 const ANSWERS: u32 = 10;

@@ -7,7 +7,7 @@ use crate::checks::uids::Seen;
 use crate::client::{Client, hash_of};
 use crate::world::shard_of;
 use cluster::runtime::sleep;
-use mail::accounts::Account;
+use mail_core::accounts::Account;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, StoreMode};

@@ -8,7 +8,7 @@ use crate::world::administration::DOMAIN;
 use crate::world::application::accounts;
 use crate::world::{SHARDS, World};
 use cluster::runtime::sleep;
-use mail::spam::outgoing::HeldMail;
+use mail_junk::spam::outgoing::HeldMail;
 use model::{AccountId, Feature, GroupId};
 use std::sync::Arc;
 use std::time::Duration;

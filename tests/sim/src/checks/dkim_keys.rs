@@ -8,7 +8,7 @@ use crate::world::World;
 use crate::world::administration::Administration;
 use crate::world::host::true_clock;
 use cluster::runtime::{Instant, sleep};
-use mail::dkim::{DomainKey, KeyState, Record, read, states};
+use mail_core::dkim::{DomainKey, KeyState, Record, read, states};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;

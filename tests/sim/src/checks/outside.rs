@@ -6,7 +6,7 @@ use crate::network::Machine;
 use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
 use cluster::{Cluster, Role};
-use mail::limits::queue::{LEASE_MS, QUEUE_SLEEP_MAX};
+use mail_flow::limits::queue::{LEASE_MS, QUEUE_SLEEP_MAX};
 use model::queue::row::QueueRow;
 use model::queue::view;
 use model::{GroupId, MessageId};

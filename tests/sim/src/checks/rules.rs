@@ -3,7 +3,7 @@
 
 use crate::world::World;
 use cluster::{Cluster, ProposeError};
-use mail::replication::rules::by_latest_rules;
+use mail_core::replication::rules::by_latest_rules;
 use model::Command;
 use model::mailbox::{MailboxCommand, Rules};
 

@@ -6,8 +6,8 @@ use crate::administration::{execute, on};
 use crate::world::administration::Administration;
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, timeout};
-use mail::settings::Values;
 use mail_api::admin::{SettingTexts, command};
+use mail_core::settings::Values;
 use std::time::Duration;
 
 /// The faults are over, and all replicas have caught up.

@@ -9,8 +9,8 @@ use model::mailbox::object::objects;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::{lookup, retained, row};
 use model::{AccountId, Flags, Read, ReadError, UnixMillis};
-use protocols::jmap::reminder;
-use protocols::jmap::snooze::{Snooze, parse_object_id};
+use protocols_jmap::reminder;
+use protocols_jmap::snooze::{Snooze, parse_object_id};
 use std::ops::ControlFlow;
 use std::time::Duration;
 

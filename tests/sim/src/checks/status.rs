@@ -6,7 +6,7 @@ use crate::random::Random;
 use crate::world::{LOOK, World, groups};
 use cluster::runtime::{sleep, timeout};
 use futures::future::{join_all, select_all};
-use mail::health::ClusterOverview;
+use mail_core::health::ClusterOverview;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use model::{Command, GroupId, OperationId};
@@ -54,7 +54,7 @@ pub async fn blocked_groups(world: &World) -> Vec<GroupId> {
 /// A shard refuses the command, but only after committing it.
 async fn write(world: &World, machine: Machine, group: GroupId) {
     loop {
-        let operation = OperationId::new(1_800_000_000_003, mail::ids::random());
+        let operation = OperationId::new(1_800_000_000_003, mail_core::ids::random());
         let command =
             Command::Directory(DirectoryCommand::SetSetting { name: registry::REMOVED_ALIAS.of("alive"), value: None });
         let asked = world.ask(machine, move |cluster| async move { cluster.propose(group, operation, command).await });

@@ -5,7 +5,7 @@ use super::{liveness, status};
 use crate::random::Random;
 use crate::world::{LOOK, World, groups};
 use cluster::runtime::{Instant, sleep, timeout};
-use mail::health::ClusterOverview;
+use mail_core::health::ClusterOverview;
 use model::directory::{DirectoryCommand, registry};
 use model::{Command, GroupId, OperationId, Reply};
 use std::sync::Arc;
@@ -82,7 +82,7 @@ async fn expendable(world: &World) -> Vec<String> {
 async fn prefer(world: &World, zone: Option<String>) {
     let began = Instant::now();
     while began.elapsed() < PATIENCE {
-        let operation = OperationId::new(1_800_000_000_004, mail::ids::random());
+        let operation = OperationId::new(1_800_000_000_004, mail_core::ids::random());
         let value = zone.clone().map(Into::into);
         let command = Command::Directory(DirectoryCommand::SetSetting { name: registry::LEADER_ZONE, value });
         let asked = world.ask(world.any_machine(), move |cluster| async move {

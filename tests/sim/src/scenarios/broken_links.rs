@@ -13,7 +13,7 @@ use crate::random::Random;
 use crate::world::{World, groups, shard_of};
 use cluster::limits::DETOUR_REMEMBERED_FOR;
 use cluster::runtime::sleep;
-use mail::health::{Obstacle, Outages};
+use mail_core::health::{Obstacle, Outages};
 use model::AccountId;
 use model::mailbox::MailboxCommand;
 use std::sync::Arc;

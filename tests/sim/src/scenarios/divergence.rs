@@ -13,7 +13,7 @@ use crate::settings::Scenario;
 use crate::world::{World, groups, shard_of};
 use crate::{changes, nemesis};
 use cluster::runtime::{sleep, timeout};
-use mail::hold_reason::HoldReason;
+use mail_core::hold_reason::HoldReason;
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, view};
 use model::queue::{self, QueueCommand};

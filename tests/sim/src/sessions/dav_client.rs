@@ -4,10 +4,10 @@ use super::jmap_client::JmapClient;
 use crate::world::World;
 use crate::world::application::outbox;
 use futures::StreamExt;
-use mail::dav_service::DavBackend;
+use mail_access::dav_service::DavBackend;
 use mail_api::dav::DavResponse;
 use model::AccountId;
-use protocols::dav::Request;
+use protocols_dav::Request;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,15 +1,16 @@
-//! The machine's side of an IMAP connection: feeds `protocols::imap`, does what it wants in order, as
+//! The machine's side of an IMAP connection: feeds `protocols_imap`, does what it wants in order, as
 //! `node/server/src/servers/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
 
 use super::line::Line;
 use crate::world::application::Everybody;
 use bytes::BytesMut;
-use mail::imap::{MailboxSession, Piece};
-use mail::mailbox::Mailboxes;
-use protocols::imap::fetch::FetchPlan;
-use protocols::imap::store::{Reply, Request, StoreError};
-use protocols::imap::{Config, Output, Session};
-use protocols::sasl::Material;
+use mail_access::imap::{MailboxSession, Piece};
+use mail_mailbox::Mailboxes;
+use protocols_base::sasl::Material;
+use protocols_base::store::StoreError;
+use protocols_imap::fetch::FetchPlan;
+use protocols_imap::store::{Reply, Request};
+use protocols_imap::{Config, Output, Session};
 use std::sync::Arc;
 
 /// What `node` tells a client that reads while nobody leads.

@@ -8,11 +8,11 @@ use crate::world::World;
 use crate::world::application::{outbox, owner};
 use cluster::runtime::timeout;
 use futures::future::BoxFuture;
-use mail::accounts::Account;
-use mail::mailbox::Mailboxes;
+use mail_core::accounts::Account;
+use mail_mailbox::Mailboxes;
 use model::AccountId;
-use protocols::jmap::Request;
-use protocols::jmap::ids::{self, BlobId};
+use protocols_jmap::Request;
+use protocols_jmap::ids::{self, BlobId};
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
 use std::time::Duration;
@@ -50,7 +50,7 @@ impl JmapClient {
             Box::pin(async move {
                 let outbox = outbox(mailboxes.proposer());
                 let request = Request::parse(request.as_bytes()).ok()?;
-                Some(mail::jmap::exchange(&mailboxes, &owner, None, &outbox, request).await.ok()?.response("0"))
+                Some(mail_access::jmap::exchange(&mailboxes, &owner, None, &outbox, request).await.ok()?.response("0"))
             })
         });
         let mut response = response.await?;
@@ -69,7 +69,7 @@ impl JmapClient {
     pub async fn upload(&self, bytes: Vec<u8>, patience: Duration) -> Option<String> {
         self.ask(patience, |mailboxes, owner| {
             Box::pin(async move {
-                let mut upload = mail::jmap::upload(&mailboxes, &owner);
+                let mut upload = mail_access::jmap::upload(&mailboxes, &owner);
                 upload.write(&bytes).await.ok()?;
                 let (id, _) = upload.finish().await.ok()?;
                 Some(BlobId::upload(id).to_string())

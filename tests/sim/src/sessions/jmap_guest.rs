@@ -5,7 +5,7 @@ use super::jmap_client::{JmapClient, mailboxes};
 use super::sharer::{GUEST, OWNER, PATIENCE};
 use crate::world::World;
 use model::AccountId;
-use protocols::jmap::ids;
+use protocols_jmap::ids;
 use serde_json::{Value, json};
 use std::sync::Arc;
 

@@ -6,19 +6,19 @@ use crate::client::Client;
 use crate::world::application::{outbox, owner};
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, timeout};
-use mail::accounts::Account;
-use mail::directory::{Directory, LocalDirectory};
-use mail::masks::Limit;
-use mail::outbox::Outbox;
-use mail::recipients::{Policy, Sender};
+use mail_core::accounts::Account;
+use mail_core::directory::{Directory, LocalDirectory};
+use mail_core::masks::Limit;
+use mail_flow::outbox::Outbox;
+use mail_flow::recipients::{Policy, Sender};
 use model::directory::DirectoryCommand;
 use model::directory::import::NewAccount;
 use model::directory::row::Credentials;
 use model::directory::view::Target;
 use model::{AccountId, Command, Feature, GroupId};
-use protocols::address::Address;
-use protocols::jmap::{Capability, Request, ids};
-use protocols::smtp::Recipient;
+use protocols_base::address::Address;
+use protocols_jmap::{Capability, Request, ids};
+use protocols_smtp::Recipient;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;
@@ -118,7 +118,9 @@ async fn call(world: &Arc<World>, method: &str, mut arguments: Value) -> Option<
             let outbox = Outbox { directory, ..outbox(mailboxes.proposer()) };
             let (owner, request) = (Account { address: ADDRESS.into(), ..owner }, Request::parse(request.as_bytes()));
             let mailboxes = mailboxes.with_mask_limit(limit.into());
-            Some(mail::jmap::exchange(&mailboxes, &owner, None, &outbox, request.ok()?).await.ok()?.response("0"))
+            Some(
+                mail_access::jmap::exchange(&mailboxes, &owner, None, &outbox, request.ok()?).await.ok()?.response("0"),
+            )
         })
     });
     Some(response.await?["methodResponses"][0][1].take())

@@ -3,12 +3,12 @@
 //! of `node` do; it dies with the machine. There are no passwords: whoever names an account has proven it.
 //!
 //! ```text
-//! user → imap_client → line ⇄ imap → mail::imap::MailboxSession → cluster
-//! jmap_user, organiser, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
-//! dav_client → mail::dav_service::DavBackend → cluster
-//! sender → line ⇄ smtp → mail::inbound::InboundSession → cluster
-//! pop3_user → line ⇄ pop3 → mail::pop3::Inbox → cluster
-//! filed_mail → mail::delivery::Delivery → cluster
+//! user → imap_client → line ⇄ imap → mail_access::imap::MailboxSession → cluster
+//! jmap_user, organiser, snoozer → jmap_client → mail_mailbox::Mailboxes::exchange → cluster
+//! dav_client → mail_access::dav_service::DavBackend → cluster
+//! sender → line ⇄ smtp → mail_flow::inbound::InboundSession → cluster
+//! pop3_user → line ⇄ pop3 → mail_access::pop3::Inbox → cluster
+//! filed_mail → mail_flow::delivery::Delivery → cluster
 //! ```
 
 pub mod dav_client;

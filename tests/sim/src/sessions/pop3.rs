@@ -1,14 +1,14 @@
-//! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/server/src/servers/pop3/driver.rs` does. Clients here
+//! The machine's side of a POP3 connection: feeds `protocols_imap::pop3` and does what it wants, as `node/server/src/servers/pop3/driver.rs` does. Clients here
 //! retrieve nothing: they list and delete.
 
 use super::line::Line;
 use crate::world::application::{account_of, owner};
 use bytes::{Buf, BytesMut};
-use mail::mailbox::Mailboxes;
-use mail::pop3::Inbox;
-use protocols::pop3::{Config, Event, Maildrop, Refusal, Session};
-use protocols::sasl::PasswordVerdict;
-use protocols::sasl::exchange::{Answer, Question};
+use mail_access::pop3::Inbox;
+use mail_mailbox::Mailboxes;
+use protocols_base::sasl::PasswordVerdict;
+use protocols_base::sasl::exchange::{Answer, Question};
+use protocols_imap::pop3::{Config, Event, Maildrop, Refusal, Session};
 
 /// Talks until the client is gone.
 pub async fn serve(line: Line, mailboxes: Mailboxes) {
@@ -78,7 +78,8 @@ impl Driver {
 
     async fn open(&mut self, username: &str) -> Result<Maildrop, Refusal> {
         let account = account_of(username).ok_or(Refusal::NoAccount)?;
-        let inbox = mail::pop3::open_inbox(&self.mailboxes, owner(account)).await.map_err(|_| Refusal::Unavailable)?;
+        let inbox =
+            mail_access::pop3::open_inbox(&self.mailboxes, owner(account)).await.map_err(|_| Refusal::Unavailable)?;
         Ok(self.inbox.insert(inbox).maildrop())
     }
 }

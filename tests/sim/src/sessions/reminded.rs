@@ -6,7 +6,7 @@ use super::sender::{Sender, Sent};
 use super::snoozer::ACCOUNT;
 use crate::world::World;
 use cluster::runtime::{sleep, timeout};
-use protocols::jmap::reminder::UNANSWERED;
+use protocols_jmap::reminder::UNANSWERED;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;

@@ -12,7 +12,7 @@ use crate::world::World;
 use crate::world::application::{accounts, name_of, owner};
 use crate::world::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use cluster::runtime::{sleep, timeout};
-use mail::scripts::stored::StoredScript;
+use mail_flow::scripts::stored::StoredScript;
 use model::directory::view::active_format;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;

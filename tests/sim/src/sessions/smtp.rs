@@ -1,11 +1,11 @@
-//! The machine's side of an SMTP connection: passes the events of `protocols::smtp::server` to `mail::inbound`, as the
+//! The machine's side of an SMTP connection: passes the events of `protocols_smtp::server` to `mail_flow::inbound`, as the
 //! node's driver does. All recipients of a message live in one shard, so its delivery is one entry.
 
 use super::line::Line;
-use mail::ids::SessionId;
-use mail::inbound::{Client, ContentFilter, Findings, Inbound, InboundSession};
-use protocols::smtp::Reply;
-use protocols::smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
+use mail_core::ids::SessionId;
+use mail_flow::inbound::{Client, ContentFilter, Findings, Inbound, InboundSession};
+use protocols_smtp::Reply;
+use protocols_smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -117,7 +117,7 @@ impl ContentFilter for NoFilter {
         Ok(())
     }
 
-    async fn end(&mut self, _: mail::filtering::Content<'_>) -> Result<Findings, Reply> {
+    async fn end(&mut self, _: mail_flow::filtering::Content<'_>) -> Result<Findings, Reply> {
         Ok(Findings::default())
     }
 }

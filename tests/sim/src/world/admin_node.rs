@@ -7,25 +7,25 @@ use crate::network::Machine;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
-use mail::auth::passkeys::Passkeys;
-use mail::delivery::Delivery;
-use mail::directory::{Directory, LocalDirectory};
-use mail::dkim::Rotation;
-use mail::dkim::{KeyGenerator, KeyManager};
-use mail::jobs::{Intervals, Jobs};
-use mail::mailbox::Mailboxes;
-use mail::reports::Question;
-use mail::reports::Reporter;
-use mail::runner::Runner;
-use mail::settings::{Overrides, Settings};
-use mail::sources::Sources;
-use mail::spam::SpamFilter;
 use mail_api::admin::{AdminError, Execute, SettingSource};
+use mail_core::directory::{Directory, LocalDirectory};
+use mail_core::dkim::Rotation;
+use mail_core::dkim::{KeyGenerator, KeyManager};
+use mail_core::runner::Runner;
+use mail_core::settings::{Overrides, Settings};
+use mail_flow::delivery::Delivery;
+use mail_flow::jobs::{Intervals, Jobs};
+use mail_flow::reports::Question;
+use mail_flow::reports::Reporter;
+use mail_junk::spam::SpamFilter;
+use mail_logins::auth::passkeys::Passkeys;
+use mail_logins::sources::Sources;
+use mail_mailbox::Mailboxes;
 use mail_operations::acme::Acme;
-use mail_operations::admin::account_lines::Accounts;
+use mail_operations::admin::people::account_lines::Accounts;
 use mail_operations::admin::{Admin, LocalNode, Services};
 use mail_operations::backup::Backup;
-use protocols::dkim::Algorithm;
+use protocols_auth::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -174,7 +174,7 @@ impl KeyGenerator for SeededKeys {
     fn private_key(&self, algorithm: Algorithm) -> Result<Vec<u8>, String> {
         match algorithm {
             Algorithm::RsaSha256 => STANDARD.decode(RSA_KEY.trim()).map_err(|error| error.to_string()),
-            Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
+            Algorithm::Ed25519Sha256 => Ok(mail_core::ids::random::<32>().to_vec()),
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{internet, reports};
 use crate::book::History;
-use mail::auth::passwords::Passwords;
-use mail::directory::Directory;
 use mail_api::admin::SettingsOutcome;
+use mail_core::directory::Directory;
+use mail_logins::auth::passwords::Passwords;
 use parking_lot::Mutex;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -53,7 +53,7 @@ impl Host for Incidents {
 
     fn post<'a>(&'a self, _: &'a str, json: String) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
-            if mail::ids::random::<1>()[0] < 50 {
+            if mail_core::ids::random::<1>()[0] < 50 {
                 return Err("refused".to_owned());
             }
             let body: serde_json::Value = serde_json::from_str(&json).expect("JSON");

@@ -1,8 +1,8 @@
 //! The target of a simulated backup, whose requests fail before or after they take effect, and each node's service.
 
 use crate::random::Random;
-use mail::accounts::Proposer;
-use mail::runner::Runner;
+use mail_core::accounts::Proposer;
+use mail_core::runner::Runner;
 use mail_operations::backup::{Backup, Listed, Options, Target};
 use parking_lot::Mutex;
 use std::collections::BTreeMap;

@@ -3,15 +3,15 @@
 use super::host::true_clock;
 use cluster::runtime::sleep;
 use futures::future::BoxFuture;
-use mail::ids::random;
 use mail_api::admin::{AcmeOptions, ChallengeKind};
+use mail_core::ids::random;
 use mail_operations::acme::{
     Account, Authority, CaError, Configuration, Key, NameService, OrderStatus, Polled, RenewalWindow, Session, Validity,
 };
 use mail_operations::limits::acme::NAME_BACKOFF_MIN_MS;
 use model::{UnixMillis, hex};
 use parking_lot::Mutex;
-use protocols::tlsa::Tlsa;
+use protocols_auth::tlsa::Tlsa;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;

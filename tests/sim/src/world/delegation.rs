@@ -3,8 +3,8 @@
 use super::World;
 use cluster::Cluster;
 use cluster::runtime::sleep;
-use mail::delegation::{Delegator, Kinds, Out, Work};
-use protocols::imap::store::StoreError;
+use mail_core::delegation::{Delegator, Kinds, Out, Work};
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::sync::{Arc, Weak};

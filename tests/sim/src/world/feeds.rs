@@ -2,8 +2,8 @@
 
 use cluster::runtime::sleep;
 use futures::future::BoxFuture;
-use mail::dav::subscriptions::{FeedClient, Fetched};
-use protocols::dav::subscription::{Failure, FeedUrl, Validators};
+use mail_flow::dav::subscriptions::{FeedClient, Fetched};
+use protocols_dav::subscription::{Failure, FeedUrl, Validators};
 use std::time::Duration;
 
 /// Followed by the number of the feed's first event, and a hyphen.
@@ -36,7 +36,7 @@ pub fn wanted(url: &str) -> Vec<u64> {
 }
 
 fn event(number: u64) -> String {
-    let uid = model::hex::encode(&mail::ids::random::<8>());
+    let uid = model::hex::encode(&mail_core::ids::random::<8>());
     format!(
         "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:sim\r\nBEGIN:VEVENT\r\nUID:{uid}\r\nDTSTAMP:20270101T000000Z\r\n\
          DTSTART:20500104T100000Z\r\nLOCATION:room-{number}-\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"

@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use mail::dns::Resolver;
-use mail::reports::ReportPoster;
+use mail_core::dns::Resolver;
+use mail_flow::reports::ReportPoster;
 use model::{MessageId, UnixMillis};
 use parking_lot::Mutex;
-use protocols::authentication::{Answer, Question};
-use protocols::reports::{Summary, read_packed};
+use protocols_auth::authentication::{Answer, Question};
+use protocols_auth::reports::{Summary, read_packed};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::time::Duration;

@@ -2,8 +2,8 @@
 
 use cluster::runtime::sleep;
 use futures::FutureExt;
-use mail::sources::{Authenticated, Connector, Listing, LoginSource, Pending, Proof, SourceError, Steps, User};
 use mail_api::admin::Source;
+use mail_logins::sources::{Authenticated, Connector, Listing, LoginSource, Pending, Proof, SourceError, Steps, User};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
@@ -54,7 +54,7 @@ impl LoginSource for FakeSource {
     }
 
     fn list(&self) -> Pending<'_, Listing> {
-        let (users, [delay, fate]) = (self.users(), mail::ids::random());
+        let (users, [delay, fate]) = (self.users(), mail_core::ids::random());
         Box::pin(async move {
             sleep(Duration::from_millis(u64::from(delay) * if fate % 2 == 0 { 12 } else { 1 })).await;
             if fate < 25 {

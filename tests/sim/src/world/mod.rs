@@ -27,8 +27,8 @@ use administration::Administration;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
 use host::{Host, Image, Life, Started};
-use mail::accounts::Proposer;
-use mail::directory::{Directory, LocalDirectory};
+use mail_core::accounts::Proposer;
+use mail_core::directory::{Directory, LocalDirectory};
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
 use queue::Elsewhere;
@@ -179,8 +179,8 @@ impl World {
                 let clock = cluster.clock();
                 if world.is_witness(machine) {
                     let stop = CancellationToken::new();
-                    let runner = mail::runner::on_node(&cluster, stop.clone());
-                    mail::jobs::start_on_witness(&runner, &Proposer { cluster, clock });
+                    let runner = mail_core::runner::on_node(&cluster, stop.clone());
+                    mail_flow::jobs::start_on_witness(&runner, &Proposer { cluster, clock });
                     *life.jobs.lock() = Some(stop.drop_guard());
                     return;
                 }
@@ -188,15 +188,15 @@ impl World {
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
                 let stop = CancellationToken::new();
-                let runner = mail::runner::on_node(&cluster, stop.clone());
+                let runner = mail_core::runner::on_node(&cluster, stop.clone());
                 // The queue needs them for invitations. Seeds without DAV start them later, which keeps their traces.
                 let has_dav = world.book.lock().has_dav;
                 let early = has_dav.then(|| application::start(cluster.clone(), clock.clone()));
                 queue::run(&world, machine, &cluster, &clock, spam, early.clone(), &runner);
                 let counting = delegation::kinds(&world, cluster.clone());
                 let mailboxes = early.unwrap_or_else(|| application::start(cluster, clock));
-                let jmap = mail::jmap::kinds(&mailboxes, &application::outbox(mailboxes.proposer()));
-                *life.kinds.lock() = vec![counting, mail::served::kinds(&mailboxes), jmap];
+                let jmap = mail_access::jmap::kinds(&mailboxes, &application::outbox(mailboxes.proposer()));
+                *life.kinds.lock() = vec![counting, mail_access::served::kinds(&mailboxes), jmap];
                 let backup = bucket::start(world.bucket.get().cloned(), mailboxes.proposer(), &runner);
                 *life.backup.lock() = Some(backup.clone());
                 *life.jobs.lock() = Some(stop.clone().drop_guard());
@@ -206,11 +206,13 @@ impl World {
                         *life.admin.lock() =
                             Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone(), backup, &runner, stop)))
                     }
-                    None => mail::jobs::start(&runner, mailboxes.proposer(), queue::RETRY.into(), Default::default()),
+                    None => {
+                        mail_flow::jobs::start(&runner, mailboxes.proposer(), queue::RETRY.into(), Default::default())
+                    }
                 }
                 if has_dav {
-                    mail::jobs::start_alarms(&runner, mailboxes.clone(), Directory::new(application::Owners));
-                    mail::dav::subscriptions::start(&runner, mailboxes.clone(), Arc::new(feeds::Feeds));
+                    mail_flow::jobs::start_alarms(&runner, mailboxes.clone(), Directory::new(application::Owners));
+                    mail_flow::dav::subscriptions::start(&runner, mailboxes.clone(), Arc::new(feeds::Feeds));
                 }
                 *life.mailboxes.lock() = Some(mailboxes);
             };

@@ -1,4 +1,4 @@
-//! Mail to elsewhere: every machine runs the product's queue (`mail::queue`), as the actors of a node do. There is no DNS and no
+//! Mail to elsewhere: every machine runs the product's queue (`mail_flow::queue`), as the actors of a node do. There is no DNS and no
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
 use super::application::Owners;
@@ -10,26 +10,26 @@ use cluster::runtime::{sleep, spawn, timeout};
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::delivery::Delivery;
-use mail::directory::routing::Routing;
-use mail::directory::{Directory, DirectorySource};
-use mail::dkim::SigningKeys;
-use mail::imip::Calendars;
-use mail::mailbox::Mailboxes;
-use mail::queue::destinations::Destinations;
-use mail::queue::parcel::Parcel;
-use mail::queue::result::{RecipientResult, Verdict};
-use mail::queue::shard::{Event, ShardQueue, ShardStart};
-use mail::queue::{ClaimTerms, NextHop, Outside, Probed, Worker};
-use mail::retry::Retry;
-use mail::runner::{Runner, Scope};
-use mail::spam::SpamFilter;
+use mail_core::directory::routing::Routing;
+use mail_core::directory::{Directory, DirectorySource};
+use mail_core::dkim::SigningKeys;
+use mail_core::retry::Retry;
+use mail_core::runner::{Runner, Scope};
+use mail_flow::delivery::Delivery;
+use mail_flow::imip::Calendars;
+use mail_flow::queue::pacing::destinations::Destinations;
+use mail_flow::queue::parcel::Parcel;
+use mail_flow::queue::result::{RecipientResult, Verdict};
+use mail_flow::queue::shard::{Event, ShardQueue, ShardStart};
+use mail_flow::queue::{ClaimTerms, NextHop, Outside, Probed, Worker};
+use mail_junk::spam::SpamFilter;
+use mail_mailbox::Mailboxes;
 use model::memory::MemoryTxn;
 use model::queue::row::{Lease, QueueRow};
 use model::queue::view;
 use model::{GroupId, MessageId, NodeId, ReadError};
 use parking_lot::Mutex;
-use protocols::address::Address;
+use protocols_base::address::Address;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -187,7 +187,10 @@ impl Outside for Way {
         std::future::ready(Probed::Unreachable).boxed()
     }
 
-    fn exchanges<'a>(&'a self, _: &'a NextHop) -> BoxFuture<'a, Result<Vec<String>, mail::queue::result::Obstacle>> {
+    fn exchanges<'a>(
+        &'a self,
+        _: &'a NextHop,
+    ) -> BoxFuture<'a, Result<Vec<String>, mail_flow::queue::result::Obstacle>> {
         std::future::ready(Ok(Vec::new())).boxed()
     }
 
@@ -266,6 +269,6 @@ impl Way {
 
 fn result(recipient: u32, sent: bool) -> RecipientResult {
     let (verdict, code) = if sent { (Verdict::Relayed { reports: true }, 250) } else { (Verdict::Later, 450) };
-    let reply = protocols::smtp::Reply::plain(code, "said");
+    let reply = protocols_smtp::Reply::plain(code, "said");
     RecipientResult { recipient, verdict, reply, host: Some("elsewhere".into()), protection: None, expired: false }
 }

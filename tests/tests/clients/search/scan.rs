@@ -1,7 +1,7 @@
 //! The plain scan: whole texts in memory and `str::contains`. It shares the decoders with the node, which
 //! `second_opinion.rs` checks, and nothing of its lexer, folding, index or search.
 
-use protocols::mime::{Address, Scanner, decode_text, fields, read_header, unfold, unwrapped_text, visible_text};
+use protocols_base::mime::{Address, Scanner, decode_text, fields, read_header, unfold, unwrapped_text, visible_text};
 use std::collections::BTreeMap;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;

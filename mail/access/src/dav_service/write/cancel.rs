@@ -4,8 +4,8 @@ use crate::dav_service::{DavBackend, Planned, Via};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
-use protocols::dav::write::upcoming;
-use protocols::dav::{Context, Error, Store};
+use protocols_dav::write::upcoming;
+use protocols_dav::{Context, Error, Store};
 
 impl DavBackend {
     /// `ids` are from [`upcoming::meetings`]. Each is one transaction with its mail.

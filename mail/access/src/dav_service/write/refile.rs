@@ -1,4 +1,4 @@
-//! Runs the requests that bring a resource from one account into another. `protocols::dav::write::refile` has the
+//! Runs the requests that bring a resource from one account into another. `protocols_dav::write::refile` has the
 //! rules.
 
 use crate::dav_service::{DavBackend, has_cards};
@@ -6,8 +6,8 @@ use futures::FutureExt;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_flow::dav::{self, account_at, in_directory};
-use protocols::dav::write::refile::{self, Crossing, Refiling, Suspect};
-use protocols::dav::{Context, Error, Request, Response, Store};
+use protocols_dav::write::refile::{self, Crossing, Refiling, Suspect};
+use protocols_dav::{Context, Error, Request, Response, Store};
 
 impl DavBackend {
     /// A MOVE or COPY from `owner` to another account.

@@ -5,12 +5,13 @@ use crate::imap::reading::{RowRead, Rows};
 use crate::imap::views;
 use crate::limits::SHARING_OWNERS_MAX;
 use mail_core::quota::usage_of;
-use mail_mailbox::mailbox::metadata::visible;
-use mail_mailbox::mailbox::seen::Guest;
+use mail_mailbox::metadata::visible;
+use mail_mailbox::seen::Guest;
 use model::mailbox::sharing::{Acl, acl, owners};
 use model::mailbox::{name, row};
 use model::{AccountId, FolderId, ModSeq, Read, ReadError};
-use protocols::imap::store::{AccountChanges, MailboxInfo, MailboxStatus, Metadata, StatusWant, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{AccountChanges, MailboxInfo, MailboxStatus, Metadata, StatusWant};
 use serde::{Deserialize, Serialize};
 
 /// Bytes, messages and folders; `None` while the shard does not know the account.

@@ -2,11 +2,11 @@
 
 use crate::imap::reading::{RowRead, Rows};
 use crate::imap::views::{self, StoreDone};
-use mail_mailbox::mailbox::seen::Guest;
+use mail_mailbox::seen::Guest;
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::{row, view};
 use model::{FolderId, ModSeq, ReadError, UidSet};
-use protocols::imap::store::{Changes, MessageState, Selected, Stored};
+use protocols_imap::store::{Changes, MessageState, Selected, Stored};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

@@ -10,7 +10,7 @@ pub(super) use folder::{FolderChanges, IsDeleted, Keywords, SeenBy, Select, Stat
 
 use super::reading::serve;
 use mail_core::delegation::Kinds;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 
 pub(super) fn add_kinds(kinds: &mut Kinds, mailboxes: &Mailboxes) {
     serve::<AccountNews>(kinds, mailboxes);

@@ -9,13 +9,14 @@ use crate::imap::reads::{Acls, IsDeleted, Which};
 use crate::imap::sharing::namespace;
 use mail_core::accounts::Account;
 use mail_core::delegation::Target;
-use mail_mailbox::mailbox::metadata::is_shared;
+use mail_mailbox::metadata::is_shared;
 use model::mailbox::muting;
 use model::mailbox::name::INBOX;
 use model::mailbox::sharing::Acl;
 use model::{AccountId, FolderId};
-use protocols::imap::mailbox_name::of_other_user;
-use protocols::imap::store::{AclAction, PartFolder, Request, Rights, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::mailbox_name::of_other_user;
+use protocols_imap::store::{AclAction, PartFolder, Request, Rights};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -3,12 +3,13 @@
 
 use super::{Answer, MailboxSession, unreadable};
 use crate::imap::reads::{Inheritance, Which};
-use mail_mailbox::mailbox::sharing::{EVERYBODY, GROUP, Other};
+use mail_mailbox::sharing::{EVERYBODY, GROUP, Other};
 use model::directory::{groups, tenants};
 use model::mailbox::name;
 use model::mailbox::sharing::{Grant, Grantee};
 use model::{FolderId, GroupId, Read};
-use protocols::imap::store::{AclAction, Reply, Rights, StoreError, StoreMode};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{AclAction, Reply, Rights, StoreMode};
 
 impl MailboxSession {
     pub(super) async fn acl(&mut self, mailbox: &str, action: AclAction, own: Rights) -> Answer {

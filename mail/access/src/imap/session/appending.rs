@@ -7,12 +7,13 @@ use super::{Answer, MailboxSession};
 use crate::limits::APPEND_KEYWORD_BYTES_MAX;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::append::Appends;
-use mail_mailbox::mailbox::parts;
+use mail_mailbox::append::Appends;
+use mail_mailbox::parts;
 use model::directory::quota::Usage;
 use model::limits::INLINE_BODY_BYTES_MAX;
 use model::{Feature, Flags, FolderId, Uid};
-use protocols::imap::store::{FlagNames, Limit, PartSource, Reply, StoreError};
+use protocols_base::store::{Limit, StoreError};
+use protocols_imap::store::{FlagNames, PartSource, Reply};
 use std::sync::Arc;
 
 /// Messages on their way into a mailbox.

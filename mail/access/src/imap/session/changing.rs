@@ -10,14 +10,15 @@ use crate::imap::cross_account_copy::Between;
 use crate::imap::reads::{FolderNamed, Keywords, SeenBy, States, StoredStates};
 use crate::limits::READ_PATIENCE;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::parts::{self, PartOf, Transfer};
-use mail_mailbox::mailbox::seen::Guest;
+use mail_mailbox::parts::{self, PartOf, Transfer};
+use mail_mailbox::seen::Guest;
 use model::limits::SEEN_RANGES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::seen::Seen;
 use model::{AccountId, Flags, FolderId, ModSeq, Uid, UidSet};
-use protocols::imap::rights::store_steps;
-use protocols::imap::store::{Absent, FlagNames, Limit, Reply, Rights, StoreError, StoreMode, Stored};
+use protocols_base::store::{Limit, StoreError};
+use protocols_imap::rights::store_steps;
+use protocols_imap::store::{Absent, FlagNames, Reply, Rights, StoreMode, Stored};
 
 /// The rights to change all flags.
 const FLAGS: Rights = Rights::SEEN.with(SHARED_FLAGS);

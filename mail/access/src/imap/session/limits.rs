@@ -5,7 +5,8 @@ use model::limits::{
     ACL_ENTRIES_MAX, FOLDERS_PER_ACCOUNT_MAX, KEYWORDS_PER_FOLDER_MAX, OBJECTS_CREATED_PER_HOUR_MAX,
     SUBSCRIPTIONS_PER_ACCOUNT_MAX,
 };
-use protocols::imap::store::{Limit, Request, StoreError};
+use protocols_base::store::{Limit, StoreError};
+use protocols_imap::store::Request;
 
 /// The limit that a request can reach, apart from those that its handler names.
 pub(super) fn of(request: &Request) -> Option<Limit> {

@@ -9,9 +9,10 @@ use crate::imap::sharing::{groups_or_stale, merged, shared_with, shown_id};
 use crate::limits::SHARING_OWNERS_MAX;
 use mail_core::accounts::Account;
 use mail_core::delegation::Target;
-use mail_mailbox::mailbox::seen::Guest;
+use mail_mailbox::seen::Guest;
 use model::AccountId;
-use protocols::imap::store::{MailboxInfo, MailboxStatus, Reply, Rights, StatusWant, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{MailboxInfo, MailboxStatus, Reply, Rights, StatusWant};
 use std::collections::BTreeSet;
 
 impl MailboxSession {

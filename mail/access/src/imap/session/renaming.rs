@@ -3,11 +3,12 @@
 use super::super::copying;
 use super::{Answer, MailboxSession};
 use crate::imap::reads::RenameRefusal;
-use mail_mailbox::mailbox::parts::Transfer;
+use mail_mailbox::parts::Transfer;
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::{self, INBOX};
 use model::{Uid, UidSet};
-use protocols::imap::store::{Absent, Reply, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{Absent, Reply};
 
 impl MailboxSession {
     pub(super) async fn rename(&self, from: String, to: String) -> Answer {

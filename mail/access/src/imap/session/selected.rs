@@ -1,7 +1,7 @@
 //! The selected mailbox of a session: what the machine knows of it, and news of it.
 
 use super::MailboxSession;
-use mail_mailbox::mailbox::Listener;
+use mail_mailbox::Listener;
 use model::{FolderId, ModSeq};
 use std::sync::Arc;
 

@@ -5,7 +5,8 @@ use super::{Answer, MailboxSession, views};
 use crate::imap::reads::{FolderNamed, Select};
 use mail_core::accounts::Account;
 use model::FolderId;
-use protocols::imap::store::{Reply, Rights, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::{Reply, Rights};
 
 impl MailboxSession {
     pub(super) async fn select(&mut self, name: String, since: Option<(u32, u64)>, rights: Rights) -> Answer {
@@ -56,7 +57,7 @@ impl MailboxSession {
         &mut self,
         name: String,
         since: Option<(u32, u64)>,
-    ) -> Result<Option<protocols::imap::store::Selected>, StoreError> {
+    ) -> Result<Option<protocols_imap::store::Selected>, StoreError> {
         let (owner, guest) = (self.owner()?, self.guest());
         let mut found = self.read_or_stale(Select { name, since, guest }).await?;
         if let Some(selected) = found.as_mut().filter(|_| guest.is_none()) {

@@ -17,7 +17,7 @@ use crate::limits::push::PUSH_SUBSCRIPTIONS_SERVED_MAX;
 use mail_core::directory::Directory;
 use mail_core::metrics::Metrics;
 use mail_core::runner::{Runner, Scope};
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 

@@ -1,7 +1,7 @@
 //! The way to push services, as subscriptions see it. `node` speaks HTTPS there; a test counts.
 
 use futures::future::BoxFuture;
-use protocols::jmap::push_subscription::Keys;
+use protocols_jmap::push_subscription::Keys;
 use std::time::Duration;
 
 /// A message for the client behind a subscription.

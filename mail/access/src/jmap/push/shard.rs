@@ -12,7 +12,7 @@ use mail_core::runner::{JobHandle, Outcome};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::{lookup, row};
 use model::{AccountId, Read, ReadError};
-use protocols::jmap::push_subscription::subscriptions;
+use protocols_jmap::push_subscription::subscriptions;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, watch};

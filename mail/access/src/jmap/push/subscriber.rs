@@ -18,8 +18,8 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectRe
 use model::mailbox::row::FolderRow;
 use model::mailbox::view::folder_by_name;
 use model::{ModSeq, Reply};
-use protocols::jmap::push::{States, state_change};
-use protocols::jmap::push_subscription::PushSubscription;
+use protocols_jmap::push::{States, state_change};
+use protocols_jmap::push_subscription::PushSubscription;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;

@@ -13,8 +13,8 @@ use mail_logins::auth::logins::Client;
 use mail_logins::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
 use model::directory::access::{AccessId, AccessKind};
 use model::directory::forward;
-use protocols::imap::store::StoreError;
-use protocols::sasl::{Mechanism, Password, typed_password};
+use protocols_base::sasl::{Mechanism, Password, typed_password};
+use protocols_base::store::StoreError;
 use qrcodegen::{QrCode, QrCodeEcc};
 use std::net::IpAddr;
 

@@ -1,8 +1,8 @@
 //! The HTTP answers of the service: media types and problem details (RFC 7807).
 
 use mail_api::mail::Answer;
-use protocols::imap::store::StoreError;
-use protocols::jmap::RequestError;
+use protocols_base::store::StoreError;
+use protocols_jmap::RequestError;
 use serde_json::{Value, json};
 
 pub const JSON: &str = "application/json";

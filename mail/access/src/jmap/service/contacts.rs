@@ -9,10 +9,10 @@ use mail_api::mail::{Answer, Content};
 use mail_core::delegation::{Answers, Work};
 use model::AccountId;
 use model::limits::OBJECTS_PER_KIND_MAX;
-use protocols::imap::store::StoreError;
-use protocols::jmap::RequestError;
-use protocols::jmap::contacts::export::Part;
-use protocols::jmap::contacts::import::{Import, Report, put_into};
+use protocols_base::store::StoreError;
+use protocols_jmap::RequestError;
+use protocols_jmap::contacts::export::Part;
+use protocols_jmap::contacts::import::{Import, Report, put_into};
 use serde_json::json;
 use std::io;
 

@@ -10,10 +10,10 @@ use futures::stream::BoxStream;
 use futures::{StreamExt, stream};
 use mail_api::mail::StateChange;
 use model::AccountId;
-use protocols::jmap::calendar_states::CalendarStates;
-use protocols::jmap::guest::GuestState;
-use protocols::jmap::ids;
-use protocols::jmap::push::States;
+use protocols_jmap::calendar_states::CalendarStates;
+use protocols_jmap::guest::GuestState;
+use protocols_jmap::ids;
+use protocols_jmap::push::States;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

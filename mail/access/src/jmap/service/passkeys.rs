@@ -8,8 +8,8 @@ use mail_core::time::rfc3339;
 use mail_logins::auth::logins::Client;
 use mail_logins::auth::passkeys::{Assertion, Created};
 use mail_logins::auth::passwords::{Owner, PAGE};
-use protocols::jmap::ids;
-use protocols::passkey::{ALGORITHMS, Site};
+use protocols_base::passkey::{ALGORITHMS, Site};
+use protocols_jmap::ids;
 use std::net::IpAddr;
 
 impl JmapService {

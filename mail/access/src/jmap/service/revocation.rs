@@ -4,7 +4,7 @@
 use super::UserMail;
 use super::answers::problem;
 use mail_api::mail::{Answer, Content};
-use protocols::sasl::Revocation;
+use protocols_base::sasl::Revocation;
 
 /// The HTTP status for a request whose login has ended.
 pub const UNAUTHORIZED: u16 = 401;

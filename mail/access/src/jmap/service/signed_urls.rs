@@ -5,7 +5,7 @@ use super::{AuthError, JmapService};
 use mail_api::mail::Content;
 use mail_logins::auth::passwords::Grant;
 use model::AccountId;
-use protocols::jmap::ids;
+use protocols_jmap::ids;
 use std::io;
 
 /// Names an account and a credential in a signed address, behind the account of the message if that is another.

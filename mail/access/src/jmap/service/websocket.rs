@@ -5,7 +5,7 @@ use super::answers::{details, status_of};
 use super::revocation::UNAUTHORIZED;
 use futures::FutureExt;
 use mail_api::mail::SocketMessage;
-use protocols::jmap::websocket::{self, Message};
+use protocols_jmap::websocket::{self, Message};
 use std::sync::Arc;
 
 /// Parses a message; a request in it is carried out when its future is polled.

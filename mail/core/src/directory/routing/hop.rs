@@ -3,7 +3,7 @@
 use super::{OauthClient, Provider};
 use crate::host_port::{HostPort, relay_host};
 use crate::limits::settings::SOCKET_PATH_BYTES_MAX;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;

@@ -7,7 +7,7 @@
 
 use crate::host_port::HostPort;
 use model::directory::sending::SendingLimit;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// What one service demands.
 #[derive(Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use crate::delivery::commit::unavailable;
 use crate::recipients::Resolved;
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 
 /// Who wants to know what became of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,8 +55,8 @@ impl Answers {
 mod tests {
     use super::*;
     use model::directory::view::Target;
-    use protocols::address::Address;
-    use protocols::smtp::Recipient;
+    use protocols_base::address::Address;
+    use protocols_smtp::Recipient;
 
     /// The codes of the results, and the number of queued targets, for a single address and a list of two.
     fn settled(answers: Answers, codes: &[u16], is_submitted: bool) -> (Vec<u16>, usize) {

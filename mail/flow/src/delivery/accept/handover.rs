@@ -15,8 +15,8 @@ use model::directory::view::Target;
 use model::limits::RESUMABLE_FOR_MS;
 use model::queue::{QueueCommand, handover, view};
 use model::{AccountId, Command, Feature, GroupId, MessageId, ReadError, Refusal, Reply as Applied};
-use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::smtp::{EnhancedCode, Recipient, Reply};
+use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols_smtp::{EnhancedCode, Recipient, Reply};
 use spam::Verdict;
 use std::collections::BTreeSet;
 

@@ -18,7 +18,7 @@ use answers::Answers;
 use futures::FutureExt as _;
 use model::limits::RECIPIENTS_MAX;
 use model::{GroupId, MessageId, OperationId};
-use protocols::smtp::{Mail, Reply};
+use protocols_smtp::{Mail, Reply};
 use retries::store_once;
 
 /// Where the entry with a message is proposed.

@@ -9,8 +9,8 @@ use model::directory::view::Target;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{BodyRef, Command, MessageId, Reply, UnixMillis};
-use protocols::address::Address;
-use protocols::smtp::received::return_path;
+use protocols_base::address::Address;
+use protocols_smtp::received::return_path;
 use std::io;
 use std::sync::Arc;
 

@@ -18,7 +18,7 @@ use mail_core::trace::TraceEvent;
 use model::directory::view::Target;
 use model::resume::{Resume, is_resumable};
 use model::{Command, MessageId, Reply as Applied};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::collections::BTreeSet;
 
 /// A message as its sender transmitted it.

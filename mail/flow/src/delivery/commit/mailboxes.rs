@@ -20,7 +20,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::name::INBOX;
 use model::reply::Delivered;
 use model::{GroupId, MessageId, OperationId, Reply as Applied};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 use spam::{Reason, Verdict};
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;

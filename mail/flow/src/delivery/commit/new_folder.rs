@@ -8,7 +8,7 @@ use futures::future::join_all;
 use mail_core::accounts::{Account, Proposer};
 use mail_core::quota::read_directory;
 use mail_core::replication::format::supports_if_known;
-use mail_mailbox::mailbox::inheritance::copy_acl;
+use mail_mailbox::inheritance::copy_acl;
 use model::directory::{self, groups, shared};
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::journal::Kind;
@@ -18,7 +18,7 @@ use model::mailbox::row::SpecialUse;
 use model::mailbox::sharing::{Acl, Grantee, Rights};
 use model::mailbox::{MailboxCommand, view};
 use model::{AccountId, FolderId, Read, ReadError, Refusal, Reply as Applied, codec, key};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Folders that one entry has created, and that have had no message.

@@ -7,9 +7,9 @@ use mail_junk::spam::SpamFilter;
 use model::directory::domain_of;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::{AccountId, GroupId, MessageId, UnixMillis};
-use protocols::mime::automatic::notice_header;
-use protocols::smtp::Reply;
-use protocols::smtp::received::return_path;
+use protocols_base::mime::automatic::notice_header;
+use protocols_smtp::Reply;
+use protocols_smtp::received::return_path;
 
 pub async fn notify_owner(
     shards: &Shards,

@@ -15,7 +15,7 @@ use mail_core::retry::Retry;
 use model::queue::row::Lease;
 use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::sync::Arc;
 
 /// A proposal that was not confirmed.

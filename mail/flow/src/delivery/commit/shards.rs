@@ -14,7 +14,7 @@ use mail_core::replication::rules::by_latest_rules;
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::{FilingRecipient, MailboxCommand};
 use model::{AccountId, Command, GroupId, MessageId, OperationId, Read, ReadError, Reply as Applied, codec, key};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::fmt::Display;
 use std::sync::Arc;
 

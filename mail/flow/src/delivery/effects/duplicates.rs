@@ -13,7 +13,7 @@ use faults::Fault;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::{AccountId, Reply as Applied};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::collections::BTreeMap;
 
 impl Effects<'_> {

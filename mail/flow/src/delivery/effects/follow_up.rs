@@ -18,8 +18,8 @@ use mail_core::trace::TraceEvent;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::{AccountId, MessageId, Reply as Applied};
-use protocols::sieve::{NewMail, Purpose};
-use protocols::smtp::Reply;
+use protocols_sieve::{NewMail, Purpose};
+use protocols_smtp::Reply;
 use std::collections::BTreeSet;
 
 /// What the notice of a failed vacation response is remembered by; other keys are hashes.

@@ -19,7 +19,7 @@ use model::limits::OPERATION_MEMORY_MS;
 use model::mailbox::deliver::delivered_to;
 use model::queue::QueueCommand;
 use model::{AccountId, Command, GroupId, MessageId, OperationId, Read, ReadError, UnixMillis, key};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::ops::ControlFlow;
 
 /// The bytes that all reservations for a cause and an account share. The rest names the list.

@@ -7,7 +7,7 @@
 use crate::limits::{LINEAGE_LEAD_MS_MAX, LINEAGE_PERIOD_MS};
 use model::limits::OPERATION_MEMORY_MS;
 use model::{MessageId, UnixMillis};
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 
 /// Names an account that has redirected the message, as Pigeonhole does.
 const REDIRECTED_FROM: &str = "X-Sieve-Redirected-From";

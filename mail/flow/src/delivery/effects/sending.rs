@@ -13,9 +13,9 @@ use mail_core::trace::TraceEvent;
 use model::queue::QueueCommand;
 use model::queue::row::Record;
 use model::{AccountId, Command, MessageId};
-use protocols::mime::fields;
-use protocols::sieve::{NewMail, Purpose};
-use protocols::smtp::{Body, EnhancedCode, Mail, Recipient, Reply};
+use protocols_base::mime::fields;
+use protocols_sieve::{NewMail, Purpose};
+use protocols_smtp::{Body, EnhancedCode, Mail, Recipient, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -17,8 +17,8 @@ use crate::imip::Scheduling;
 use crate::limits::DELIVERED_TO_COPIES_BYTES_MAX;
 use crate::recipients::LocalTarget;
 use model::{AccountId, BodyRef, OperationId};
-use protocols::sieve::Piece;
-use protocols::smtp::Reply;
+use protocols_sieve::Piece;
+use protocols_smtp::Reply;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

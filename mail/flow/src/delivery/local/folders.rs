@@ -11,7 +11,7 @@ use model::mailbox::name::is_within;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view::{self, FolderView};
 use model::{AccountId, GroupId, Read, ReadError};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 

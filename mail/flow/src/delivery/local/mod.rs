@@ -29,7 +29,7 @@ use mail_core::masks;
 use mail_core::replication::format::supports;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::{Feature, GroupId, OperationId, Refusal, Reply as Applied};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use quota_warning::warn_owners;
 use reconsider::reconsider;
 use room::Rooms;

@@ -12,7 +12,7 @@ use model::mailbox::row::SpecialUse;
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::view;
 use model::{Flags, Read};
-use protocols::sieve::{Origin, Purpose};
+use protocols_sieve::{Origin, Purpose};
 use std::io;
 
 /// The folder that is taken, or created, if none has the role.
@@ -79,10 +79,10 @@ fn quieten(copy: &mut Copy, archive: Option<&str>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::{Sample, body_of, keys_of};
+    use mail_mailbox::sample::{Sample, body_of, keys_of};
     use model::mailbox::{LocalRecipient, MailboxCommand, Rules};
     use model::{MessageId, Refusal, Reply};
-    use protocols::address::Address;
+    use protocols_base::address::Address;
 
     const FIRST: &str = "Subject: Lunch\r\nMessage-ID: <1@x>\r\n\r\n";
     const REPLY: &str = "Subject: Re: Lunch\r\nMessage-ID: <2@x>\r\nReferences: <1@x>\r\n\r\n";

@@ -11,7 +11,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object};
 use model::{AccountId, MessageId, ModSeq, Read, ReadError, UnixMillis, codec};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 
 const ID: &[u8] = b"last";
 const DAY_MS: u64 = 24 * 3600 * 1000;

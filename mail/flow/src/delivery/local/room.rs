@@ -23,7 +23,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::journal::{self, Kind};
 use model::{AccountId, Feature, GroupId, ModSeq, Read, ReadError};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

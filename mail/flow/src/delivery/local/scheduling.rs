@@ -13,7 +13,7 @@ use mail_core::metrics::Metrics;
 use mail_core::trace::TraceEvent;
 use model::mailbox::name::INBOX;
 use model::{AccountId, BodyRef, GroupId, MessageId};
-use protocols::smtp::Reply;
+use protocols_smtp::Reply;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

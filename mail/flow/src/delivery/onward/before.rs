@@ -13,12 +13,12 @@ use crate::scripts::{Filters, Ruling};
 use mail_core::accounts::account_of;
 use mail_core::optional::Step;
 use mail_core::trace::TraceEvent;
-use mail_mailbox::mailbox::source::MessageSource;
+use mail_mailbox::reading::source::MessageSource;
 use model::directory::view::Target;
 use model::memory::MemoryTxn;
 use model::{AccountId, BodyRef, GroupId, MessageId, Read};
-use protocols::sieve::Script;
-use protocols::smtp::{Mail, Reply};
+use protocols_sieve::Script;
+use protocols_smtp::{Mail, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -11,7 +11,7 @@ use mail_core::accounts::{Account, account_of};
 use mail_junk::spam::SpamFilter;
 use model::directory::view::Target;
 use model::{AccountId, GroupId, MessageId};
-use protocols::smtp::{Mail, Reply};
+use protocols_smtp::{Mail, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -9,7 +9,7 @@ use model::limits::{RECIPIENTS_MAX, REPLY_TEXT_BYTES_MAX};
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow, Record};
 use model::queue::{HELD, NewQueued};
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
-use protocols::smtp::{Body, Reply, Return};
+use protocols_smtp::{Body, Reply, Return};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The first row has the id of the message, the others have siblings' ids. Withheld targets get held rows of their own.
@@ -285,8 +285,8 @@ pub fn bounded(reply: Reply) -> Reply {
 mod tests {
     use super::*;
     use model::BodyHash;
-    use protocols::address::Address;
-    use protocols::smtp::{EnhancedCode, Mail, OriginalRecipient, Recipient};
+    use protocols_base::address::Address;
+    use protocols_smtp::{EnhancedCode, Mail, OriginalRecipient, Recipient};
 
     fn resolved(address: &str, targets: Vec<Target>) -> Resolved {
         Resolved::new(Recipient::new(Address::parse(address).unwrap()), targets)

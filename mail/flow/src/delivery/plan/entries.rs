@@ -212,7 +212,7 @@ mod tests {
     use crate::delivery::plan::Plan;
     use crate::scripts::Decision;
     use model::{AccountId, BodyHash};
-    use protocols::address::Address;
+    use protocols_base::address::Address;
 
     fn id(number: u8) -> MessageId {
         MessageId::new(5, [number; 10])

@@ -5,7 +5,7 @@ use super::top::around_delivery_fields;
 use crate::recipients::LocalTarget;
 use crate::scripts::Copy;
 use model::mailbox::name::INBOX;
-use protocols::sieve::Piece;
+use protocols_sieve::Piece;
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 
@@ -82,8 +82,8 @@ pub fn drop_repeats(copies: &mut Vec<Filed>) {
 mod tests {
     use super::*;
     use model::{AccountId, Flags};
-    use protocols::address::Address;
-    use protocols::sieve::Edited;
+    use protocols_base::address::Address;
+    use protocols_sieve::Edited;
     use std::sync::Arc;
 
     fn target(name: &str, folder: Option<&str>) -> LocalTarget {

@@ -17,8 +17,8 @@ use mail_core::TRACE;
 use mail_core::trace::TraceEvent;
 use model::queue::row::Record;
 use model::{MessageId, UnixMillis};
-use protocols::sieve::{Purpose, RunError};
-use protocols::smtp::Reply;
+use protocols_sieve::{Purpose, RunError};
+use protocols_smtp::Reply;
 use std::sync::Arc;
 
 /// A recipient's place among the targets, and its plan or why it is refused.

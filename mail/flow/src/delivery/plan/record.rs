@@ -10,7 +10,7 @@ use crate::recipients::LocalTarget;
 use mail_core::directory::fold;
 use model::queue::row::Record;
 use model::{AccountId, MessageId, UnixMillis, codec};
-use protocols::sieve::{NewMail, Purpose};
+use protocols_sieve::{NewMail, Purpose};
 use serde::Serialize;
 
 /// Of the waiting copies of a message, and the cause of its redirects and reports, from whichever of its rows. `own` is

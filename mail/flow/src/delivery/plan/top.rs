@@ -7,8 +7,8 @@
 //! ```
 //! Another field of ours always follows, so neither a sender nor a script can supply one of these.
 
-use protocols::mime::fields;
-use protocols::smtp::received::RECIPIENT_FIELDS;
+use protocols_base::mime::fields;
+use protocols_smtp::received::RECIPIENT_FIELDS;
 use spam::Verdict;
 
 /// See the module.

@@ -12,10 +12,10 @@ use mail_core::ids;
 use mail_core::trace::{REFUSED, TraceEvent};
 use model::mailbox::row::seconds;
 use model::{MessageId, UnixMillis};
-use protocols::address::Address;
-use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
-use protocols::smtp::received::return_path;
-use protocols::smtp::{Body, EnhancedCode, Mail, Notify, Recipient, Reply};
+use protocols_base::address::Address;
+use protocols_smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
+use protocols_smtp::received::return_path;
+use protocols_smtp::{Body, EnhancedCode, Mail, Notify, Recipient, Reply};
 use std::io;
 
 /// Of a recipient that is no address: what a local part may have (RFC 5321 section 4.5.3.1.1).

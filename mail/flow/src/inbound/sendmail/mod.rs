@@ -13,8 +13,8 @@ pub use proposal::{Proposal, WriteAhead};
 use super::envelope::TOO_MANY_RECIPIENTS;
 use super::{ContentFilter, InboundSession};
 use crate::recipients::machine;
-use protocols::address::Address;
-use protocols::smtp::{EnhancedCode, Envelope, Mail, Notify, Recipient, Reply, Transport};
+use protocols_base::address::Address;
+use protocols_smtp::{EnhancedCode, Envelope, Mail, Notify, Recipient, Reply, Transport};
 
 /// Stands for the client's name in logs and for content filters.
 pub const HELO: &str = "localhost";

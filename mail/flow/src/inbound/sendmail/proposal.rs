@@ -6,7 +6,7 @@ use crate::delivery::{Message, Unconfirmed, Withheld};
 use crate::inbound::{ContentFilter, InboundSession};
 use cluster::runtime::blocking;
 use model::{MessageId, UnixMillis};
-use protocols::smtp::{Mail, Reply};
+use protocols_smtp::{Mail, Reply};
 use std::io;
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use crate::limits::callout::{
 };
 use crate::queue::outside::Probed;
 use cluster::runtime::Instant;
-use protocols::address::Address;
+use protocols_base::address::Address;
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::time::Duration;

@@ -9,7 +9,7 @@ use mail_core::directory::DirectorySource;
 use mail_core::directory::routing::Routing;
 use model::memory::MemoryTxn;
 use parking_lot::Mutex;
-use protocols::smtp::Recipient;
+use protocols_smtp::Recipient;
 use std::time::Duration;
 use tokio::time::advance;
 

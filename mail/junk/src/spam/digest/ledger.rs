@@ -23,8 +23,8 @@ use mail_core::directory::normalise_domain;
 use mail_core::ids;
 use mail_core::runner::Outcome;
 use mail_core::time::is_far_ahead;
-use mail_mailbox::mailbox::read_group;
-use mail_mailbox::mailbox::signals::state::Role;
+use mail_mailbox::read_group;
+use mail_mailbox::signals::state::Role;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, domain_of, registry};
 use model::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
@@ -40,7 +40,7 @@ use model::{
     AccountId, Command, Flags, FolderId, GroupId, MessageId, ModSeq, Read, ReadError, Reply, Uid, UidSet, UnixMillis,
     codec,
 };
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,6 @@
 //! Recognises the digests and the lists of held spam that this cluster has written. Pure.
 
-use protocols::mime::fields;
+use protocols_base::mime::fields;
 
 /// Lets mail programs sort digests. Its value is the number of entries.
 pub const DIGEST_FIELD: &str = "X-Junk-Digest";

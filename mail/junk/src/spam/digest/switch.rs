@@ -5,15 +5,15 @@ use super::ledger::Ledger;
 use crate::limits::spam::digest::{DELAY_MAX, LINK_GRACE, NOTICE_MAX, SEARCH_INTERVAL};
 use crate::spam::SpamFilter;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::{Mailboxes, read_group};
+use mail_mailbox::{Mailboxes, read_group};
 use model::directory::quota::Quota;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
 use model::{AccountId, Feature, GroupId, Read, ReadError, codec};
-use protocols::imap::store::StoreError;
-use protocols::jmap::retention::{self, Defaults};
+use protocols_base::retention::{self, Defaults};
+use protocols_base::store::StoreError;
 use std::time::Duration;
 
 /// Among the account's settings, which undelete and account restore bring back.

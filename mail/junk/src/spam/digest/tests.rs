@@ -4,13 +4,13 @@ use super::announced::{Announced, Notice};
 use super::ledger::{Junk, Ledger, Sending, unconfirmed_id};
 use super::switch::{self, Periods, Removals};
 use crate::limits::spam::digest::ENTRIES_MAX;
-use mail_mailbox::mailbox::sample::Sample;
+use mail_mailbox::sample::Sample;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::row::{MessageRow, SpecialUse};
 use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, Rules, view};
 use model::{BodyHash, BodyRef, Flags, MessageId, Uid, UnixMillis, codec};
-use protocols::jmap::retention::{self, Defaults, Selector};
+use protocols_base::retention::{self, Defaults, Selector};
 
 /// When the messages of a [`Sample`] arrive.
 const START: UnixMillis = 1_000_000_000_000;

@@ -5,7 +5,7 @@ use crate::limits::spam::learning::{
     TRAPPED_MAX,
 };
 use cluster::runtime::{Instant, timeout};
-use mail_mailbox::mailbox::signals::{Observation, Signal};
+use mail_mailbox::signals::{Observation, Signal};
 use model::AccountId;
 use model::directory::spam::Sample;
 use parking_lot::Mutex;

@@ -19,7 +19,7 @@ use mail_core::delegation::{Query, Target};
 use mail_core::ids;
 use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
-use mail_mailbox::mailbox::signals::state::{JUNK, NOT_JUNK};
+use mail_mailbox::signals::state::{JUNK, NOT_JUNK};
 use model::directory::row::SettingValue;
 use model::directory::spam::{Label, Origin, Pool, Sample, learned, pools};
 use model::directory::{DirectoryCommand, registry, view};

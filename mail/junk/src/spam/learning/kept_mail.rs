@@ -5,9 +5,9 @@ use crate::limits::spam::learning::{KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MA
 use crate::spam::SpamFilter;
 use crate::spam::learning::{Candidate, Folders, newest};
 use mail_core::runner::Outcome;
-use mail_mailbox::mailbox::read_group;
-use mail_mailbox::mailbox::signals::state::JUNK;
-use mail_mailbox::mailbox::signals::{Observation, Observer, Signal};
+use mail_mailbox::read_group;
+use mail_mailbox::signals::state::JUNK;
+use mail_mailbox::signals::{Observation, Observer, Signal};
 use model::directory::registry;
 use model::mailbox::lookup;
 use model::mailbox::row::seconds;

@@ -3,7 +3,7 @@
 //! A name counts at any level, because an import may put a whole mailbox below one folder. To leave out a folder of
 //! good mail costs little; to learn a folder of spam as good mail costs much.
 
-use mail_mailbox::mailbox::signals::names::use_of_level;
+use mail_mailbox::signals::names::use_of_level;
 use model::mailbox::name::{INBOX, SEPARATOR, is_within};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};

@@ -14,7 +14,7 @@ use model::{AccountId, Flags, FolderId, Read, ReadError};
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct Candidate {
     pub row: MessageRow,
-    /// As in [`mail_mailbox::mailbox::signals::state::State`].
+    /// As in [`mail_mailbox::signals::state::State`].
     pub flags: Flags,
     pub folder: FolderId,
     pub is_in_inbox: bool,
@@ -78,7 +78,7 @@ fn turns(mut sizes: Vec<u64>, inbox: Option<usize>, budget: usize) -> Vec<usize>
 mod tests {
     use super::*;
     use crate::spam::learning::Folders;
-    use mail_mailbox::mailbox::sample::Sample;
+    use mail_mailbox::sample::Sample;
 
     #[test]
     fn a_small_folder_is_at_the_front_whatever_the_size_of_the_others() {

@@ -8,16 +8,16 @@ use mail_core::body::beginning;
 use mail_core::delegation::{self, Call};
 use mail_core::dkim::Source;
 use mail_core::optional::Step;
-use mail_mailbox::mailbox::on_blocking_thread;
-use mail_mailbox::mailbox::signals::state::State;
+use mail_mailbox::on_blocking_thread;
+use mail_mailbox::signals::state::State;
 use model::directory::spam::{Label, Origin, Sample};
 use model::directory::view::{Target, resolve};
 use model::mailbox::row::MessageRow;
 use model::mailbox::view::{self, FolderView};
 use model::{AccountId, BodyHash, Flags, Read, ReadError, UidSet};
-use protocols::imap::store::StoreError;
-use protocols::mime::fields;
-use protocols::smtp::received::is_from_owner;
+use protocols_base::mime::fields;
+use protocols_base::store::StoreError;
+use protocols_smtp::received::is_from_owner;
 use serde::{Deserialize, Serialize};
 use spam::{Excerpt, Verdict};
 use std::io;
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn the_newest_are_found_across_a_gap_in_the_uids() {
-        let mut mailbox = mail_mailbox::mailbox::sample::Sample::new();
+        let mut mailbox = mail_mailbox::sample::Sample::new();
         mailbox.append("INBOX", &["1", "22", "333", "4444"]);
         let mut folder = view::folder_by_name(mailbox.rows(), mailbox.account, "INBOX").unwrap().unwrap();
         for uidnext in [5, u32::MAX] {

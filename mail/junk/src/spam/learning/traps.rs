@@ -5,7 +5,7 @@ use mail_core::directory::normalise_address;
 use model::directory::spam::{Label, Origin};
 use model::directory::{domain_of, view};
 use model::{Read, ReadError};
-use protocols::address::Address;
+use protocols_base::address::Address;
 use spam::Excerpt;
 
 impl SpamFilter {

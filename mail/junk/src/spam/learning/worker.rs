@@ -7,7 +7,7 @@ use crate::spam::SpamFilter;
 use cluster::runtime::{blocking, sleep, timeout};
 use mail_core::delegation::{Query, Target};
 use mail_core::runner::JobHandle;
-use mail_mailbox::mailbox::signals::{AccountRows, Observation, Observer, Signal};
+use mail_mailbox::signals::{AccountRows, Observation, Observer, Signal};
 use model::directory::spam::{Label, Origin, Sample, learned, pools};
 use model::{AccountId, Read, ReadError};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! Whether a permanent refusal speaks against the account that sent the message, or against this server. Pure.
 
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::net::IpAddr;
 
 /// Whether the refusal can be about the recipient's address, as those of a bought or guessed list are.

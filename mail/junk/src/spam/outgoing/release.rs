@@ -11,7 +11,7 @@ use mail_core::ids;
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::reading::read_until;
 use mail_core::replication::rules::queue_removal;
-use mail_core::submissions::SubmissionResults;
+use mail_mailbox::submissions::SubmissionResults;
 use model::directory::view::NoTarget;
 use model::queue::row::QueueRow;
 use model::queue::{HELD, QueueCommand, submitter, view};

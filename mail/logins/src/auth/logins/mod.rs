@@ -32,7 +32,7 @@ use mail_core::metrics::Metrics;
 use model::UnixMillis;
 use network::Namer;
 use parking_lot::Mutex;
-use protocols::sasl::Mechanism;
+use protocols_base::sasl::Mechanism;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io;
@@ -120,7 +120,7 @@ pub enum Reason {
     InvalidToken,
     /// A passkey was refused.
     #[error("passkey: {0}")]
-    Passkey(protocols::passkey::Refusal),
+    Passkey(protocols_base::passkey::Refusal),
     /// There is no such account, or it may not log in.
     #[error("no such account")]
     NoAccount,
@@ -129,7 +129,7 @@ pub enum Reason {
     GivenUp,
     /// The exchange broke a rule.
     #[error("{0}")]
-    Exchange(protocols::sasl::Failure),
+    Exchange(protocols_base::sasl::Failure),
     /// Unchecked: too many failures of the address.
     #[error("too many failures of this address")]
     AddressFull,
@@ -261,7 +261,7 @@ impl Logins {
     }
 
     /// An exchange failed before its name could be looked up. It counts for the address and is answered late.
-    pub async fn failed_early(&self, client: &Client, name: Option<&str>, failure: protocols::sasl::Failure) {
+    pub async fn failed_early(&self, client: &Client, name: Option<&str>, failure: protocols_base::sasl::Failure) {
         let charged = [(Kind::Address, network::address(client.peer)), (Kind::Network, network::network(client.peer))];
         let charged: Vec<_> = charged.into_iter().filter_map(|(kind, key)| Some((kind, key?))).collect();
         let pause = self.count(&charged);
@@ -501,9 +501,9 @@ impl Attempt {
     }
 
     /// As [`Self::failed`], for the reason the exchange gives.
-    pub async fn refuted(self, failure: protocols::sasl::Failure) {
+    pub async fn refuted(self, failure: protocols_base::sasl::Failure) {
         let reason = match failure {
-            protocols::sasl::Failure::BadCredentials => self.wrong,
+            protocols_base::sasl::Failure::BadCredentials => self.wrong,
             failure => Reason::Exchange(failure),
         };
         self.failed(reason).await;

@@ -1,7 +1,7 @@
 //! Under which keys a peer's failures are counted: its address, its network, and with an account.
 
 use hmac::{Hmac, KeyInit as _, Mac};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use std::net::IpAddr;

@@ -1,7 +1,7 @@
 //! What guessers may do and what owners may, with a virtual clock.
 
 use super::*;
-use protocols::sasl::Failure;
+use protocols_base::sasl::Failure;
 
 struct Fixed;
 
@@ -224,7 +224,7 @@ async fn a_login_as_somebody_else_makes_no_network_known() {
 #[tokio::test(start_paused = true)]
 async fn a_repeated_guess_is_checked_again_once_the_account_has_another_password() {
     let (logins, peer) = (logins(), client("192.0.2.1"));
-    let password = &protocols::sasl::Password::new("on the phone".to_owned());
+    let password = &protocols_base::sasl::Password::new("on the phone".to_owned());
     let begin = |stored| logins.begin_with(&peer, "ann@example.org", Guess { password, stored });
     for _ in 0..REPEAT_RULE.failures_max {
         begin("first hash").await.ok().unwrap().rejected(Reason::WrongPassword).await;

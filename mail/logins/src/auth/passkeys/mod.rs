@@ -1,5 +1,5 @@
 //! Passkeys of accounts: adding, listing and removing them, and logging in with one. Each is an object of its account, which every
-//! node can read; `protocols::passkey` checks what browsers send.
+//! node can read; `protocols_base::passkey` checks what browsers send.
 
 mod challenge;
 
@@ -10,15 +10,15 @@ use challenge::Challenges;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::Mailboxes;
 use model::AccountId;
 use model::directory::access::{AccessId, AccessKind, AccessRow};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectResult, ObjectRow};
-use protocols::imap::store::StoreError;
-use protocols::passkey::{self, Ceremony, ClientData, Passkey, Refusal, Site};
-use protocols::sasl::Password;
+use protocols_base::passkey::{self, Ceremony, ClientData, Passkey, Refusal, Site};
+use protocols_base::sasl::Password;
+use protocols_base::store::StoreError;
 
 /// What a challenge for a login is good for.
 const LOG_IN: &[u8] = b"log in";

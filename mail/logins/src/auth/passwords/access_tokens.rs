@@ -13,7 +13,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use mail_api::admin::{Source, SourceOptions};
 use mail_core::directory::login_name;
 use model::directory::domain_of;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 
 impl Passwords {
     /// The holder of an HTTP bearer token (RFC 6750): a session's, a provider's, or an address, a colon and an app

@@ -14,7 +14,7 @@ use model::directory::access::{self, AccessCommand, AccessId, AccessKind, Access
 use model::directory::{DirectoryCommand, registry};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::{AccountId, Reply, UnixMillis};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use sha2::{Digest, Sha256};
 
 /// The protocol of pages, on which people log in with their own password.

@@ -8,7 +8,7 @@ use model::directory::registry;
 use model::directory::row::{AccountRow, Credentials};
 use model::directory::view;
 use model::{AccountId, Read, ReadError, UnixMillis, hex};
-use protocols::sasl::Revocation;
+use protocols_base::sasl::Revocation;
 
 /// Before the number of a session or app password.
 const ACCESS: &str = "access-";

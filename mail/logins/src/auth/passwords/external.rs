@@ -11,7 +11,7 @@ use mail_core::directory::{login_name, normalise_address};
 use model::AccountId;
 use model::directory::domain_of;
 use model::directory::links::{self, Link, LinkKind};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use std::net::IpAddr;
 use std::time::Duration;
 

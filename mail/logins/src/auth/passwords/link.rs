@@ -13,7 +13,7 @@ use mail_core::ids::{self, SessionId};
 use model::directory::links::{self, LinkKind};
 use model::directory::{DirectoryCommand, password_link};
 use model::{AccountId, Reply};
-use protocols::sasl::Mechanism;
+use protocols_base::sasl::Mechanism;
 use std::net::IpAddr;
 
 /// The secret part of a link.

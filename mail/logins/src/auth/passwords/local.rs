@@ -7,7 +7,7 @@
 //! [`fits`] compares a password with a kept hash, our own or a foreign one. It takes a processor for milliseconds to
 //! seconds: only for blocking threads.
 
-use super::foreign::{self, Foreign, Function};
+use super::hashes::foreign::{self, Foreign, Function};
 use super::{Account, AuthError, Grant, Known, Passwords, disabled, keyed, prepared};
 use crate::auth::logins::Queue;
 use crate::limits::logins::CHECK_PATIENCE;
@@ -16,7 +16,7 @@ use argon2::Argon2;
 use argon2::password_hash::PasswordVerifier;
 use cluster::runtime::{Instant, blocking, timeout};
 use model::directory::row::{AccountRow, Credentials, ScramKeys as KeptKeys};
-use protocols::sasl::{Password, ScramKeys};
+use protocols_base::sasl::{Password, ScramKeys};
 use sha1::Sha1;
 use subtle::ConstantTimeEq;
 

@@ -4,7 +4,7 @@ use super::{Account, AuthError, Grant, Known, Passwords, credential};
 use crate::auth::logins::{Attempt, Client, Guess, Queue, Reason, Refused};
 use futures::future::BoxFuture;
 use model::AccountId;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use tokio::sync::oneshot;
 
 /// What a password or token turned out to be.

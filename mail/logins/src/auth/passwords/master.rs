@@ -11,7 +11,7 @@ use mail_core::live::Live;
 use model::AccountId;
 use model::audit::{Record, Row, Subjects};
 use model::directory::domain_of;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 
 /// Between the account to open and the master, as is customary for Dovecot's `auth_master_user_separator`.
 const SEPARATOR: char = '*';

@@ -1,34 +1,22 @@
 //! The password service: checks passwords and tokens, here or at the account's login source, and manages sessions.
 //! [`super::logins`] limits the attempts.
 
-#[cfg(test)]
-mod access_tests;
 mod access_tokens;
 mod accesses;
 mod bare_name;
 pub mod credential;
-mod derive;
 mod external;
-pub mod foreign;
-#[cfg(test)]
-mod foreign_tests;
 pub mod generated;
+pub mod hashes;
 mod last_login;
 mod link;
 mod local;
 mod login;
 mod master;
-#[cfg(test)]
-mod name_tests;
 mod owner;
-#[cfg(test)]
-mod owner_tests;
 mod presence;
 mod recent;
-mod replacement;
-mod scram;
 mod second_factor;
-mod sha1;
 mod signed_on;
 pub mod strength;
 mod temporary;
@@ -36,15 +24,13 @@ mod temporary;
 mod tests;
 mod tokens;
 mod watch;
-#[cfg(test)]
-mod watch_tests;
 
 pub use accesses::{Origin, PAGE, app_password};
 pub use credential::Grant;
-pub use derive::{DeriveError, prepared};
+pub use hashes::derive::{DeriveError, prepared};
+pub use hashes::scram::ScramStart;
 pub use link::LinkToken;
 pub use owner::{NewPassword, Owner, OwnerError, Ways};
-pub use scram::ScramStart;
 pub use second_factor::{LogInError, otpauth, second_factor};
 pub use temporary::TooMany;
 pub use watch::Watch;
@@ -93,7 +79,7 @@ struct Shared {
     /// Passwords and tokens that their sources have rejected.
     rejected: recent::Recent<[u8; 32], ()>,
     writer: Arc<dyn Writer>,
-    replacements: replacement::Replacements,
+    replacements: hashes::replacement::Replacements,
     /// Accesses whose use is being noted.
     noted: Mutex<HashSet<AccessId>>,
     /// The time step of each account's last one-time password that was used without a quorum.
@@ -155,7 +141,7 @@ impl Passwords {
             accepted_tokens: recent::Recent::new(),
             rejected: recent::Recent::new(),
             writer,
-            replacements: replacement::Replacements::default(),
+            replacements: hashes::replacement::Replacements::default(),
             noted: Mutex::default(),
             local_steps: Mutex::default(),
             last_logins: Mutex::default(),

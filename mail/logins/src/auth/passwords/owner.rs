@@ -11,7 +11,7 @@ use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
 use model::limits::{ACCESS_NAME_BYTES_MAX, ACCESSES_PER_ACCOUNT_MAX};
 use model::{AccountId, Refusal, Reply};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 
 /// How long a new secret for one-time passwords waits for the first of them; up to twice as long.
 const SECRET_PERIOD_MILLIS: u64 = 3600 * 1000;
@@ -62,7 +62,7 @@ pub enum OwnerError {
     ExternalPassword,
     /// The browser's new passkey was refused.
     #[error("passkey: {0}")]
-    Passkey(#[from] protocols::passkey::Refusal),
+    Passkey(#[from] protocols_base::passkey::Refusal),
     /// There is no such access.
     #[error("no such session or app password")]
     NotFound,

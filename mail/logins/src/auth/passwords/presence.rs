@@ -4,7 +4,7 @@ use super::second_factor::{conclude, step_of};
 use super::{Account, AuthError, LogInError, Passwords, credential, unreadable};
 use crate::auth::logins::Client;
 use model::AccountId;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 
 impl Passwords {
     /// Uses up a one-time password or a recovery code.

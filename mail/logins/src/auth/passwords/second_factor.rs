@@ -9,7 +9,7 @@ use hmac::{Hmac, KeyInit as _, Mac};
 use mail_core::ids;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::{AccountId, Reply, UnixMillis};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
 

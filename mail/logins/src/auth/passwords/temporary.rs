@@ -11,7 +11,7 @@ use mail_core::ids;
 use model::directory::inventory::departure;
 use model::{AccountId, ReadError};
 use parking_lot::Mutex;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use std::collections::HashMap;
 use std::time::Duration;
 

@@ -4,7 +4,7 @@
 use super::accesses::Token;
 use super::{Account, AuthError, Grant, Passwords};
 use crate::auth::logins::{Client, Reason, Refused};
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 
 impl Passwords {
     /// The account that a token opens. `username` must name the same account.

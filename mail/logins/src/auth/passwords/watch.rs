@@ -9,7 +9,7 @@ use mail_api::mail::Content;
 use model::AccountId;
 use model::directory::view;
 use parking_lot::Mutex;
-use protocols::sasl::Revocation;
+use protocols_base::sasl::Revocation;
 use std::collections::HashMap;
 use std::io;
 use std::sync::{Arc, OnceLock, Weak};

@@ -18,7 +18,7 @@ use mail_core::directory::Directory;
 use mail_core::ids::{self, SessionId};
 use model::directory::links::{self, LinkKind};
 use model::{AccountId, ReadError};
-use protocols::sasl::{Mechanism, Password};
+use protocols_base::sasl::{Mechanism, Password};
 use state::{Begun, State};
 use subtle::ConstantTimeEq;
 

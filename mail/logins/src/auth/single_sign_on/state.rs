@@ -6,7 +6,7 @@ use crate::limits::logins::SIGN_ON_STEP_MS;
 use crate::sources::Flow;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use protocols::sasl::Password;
+use protocols_base::sasl::Password;
 use serde::{Deserialize, Serialize};
 
 #[derive(Serialize, Deserialize)]

@@ -1,14 +1,15 @@
 //! Reads the audit log, which is spread over all groups.
 
 use super::subjects;
+use crate::admin::Admin;
 use crate::admin::errors::{blocking, no_leader};
-use crate::admin::{Admin, accounts};
+use crate::admin::people::accounts;
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use cluster::ReadView;
 use futures::future::join_all;
-use mail::time::rfc3339;
 use mail_api::admin::{AdminError, AuditItem, AuditPage, AuditQuery, Caller};
 use mail_api::execute;
+use mail_core::time::rfc3339;
 use model::audit::{self, IdempotencyKey, Record, Row};
 use model::{GroupId, OperationId, ReadError};
 use std::cmp::Reverse;

@@ -14,14 +14,14 @@ use crate::limits::admin::{AUDIT_ACTION_CHARACTERS_MAX, AUDIT_RETRY_PERIOD, AUDI
 use cluster::runtime::{spawn, timeout};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::ids;
-use mail::replication::audit::AuditScope;
-use mail::replication::format::supports_if_known;
-use mail::replication::propose::propose_through;
 use mail_api::admin::{
     AdminCommand, AdminError, AdminReply, Caller, Command, Descriptor, ErrorKind, Interface, Place, Risk, Shape,
     command,
 };
+use mail_core::ids;
+use mail_core::replication::audit::AuditScope;
+use mail_core::replication::format::supports_if_known;
+use mail_core::replication::propose::propose_through;
 use model::audit::{IdempotencyKey, Record, Row};
 use model::{Feature, GroupId};
 use std::sync::Arc;

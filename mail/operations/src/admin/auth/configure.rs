@@ -1,18 +1,19 @@
 //! Validates, probes, stores and removes login sources.
 
 use super::{named, redirect_uri, within_time_limit};
+use crate::admin::Admin;
 use crate::admin::arguments::{existing_domain, group};
 use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::fitting;
-use crate::admin::{Admin, withheld};
+use crate::admin::people::withheld;
 use crate::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
-use mail::sources::{Steps, adoption, configured};
 use mail_api::admin::AdminError;
 use mail_api::admin::{
     AuthStep, LdapOptions, LdapPreset, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored,
 };
+use mail_logins::sources::{Steps, adoption, configured};
 use model::directory::links::{self, LinkKind};
 use model::directory::registry;
 use model::directory::settings::Swap;

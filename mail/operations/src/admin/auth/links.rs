@@ -1,12 +1,14 @@
 //! Links and unlinks single accounts, and has the checks of other commands on linked accounts.
 
-use crate::admin::accounts::existing;
+use crate::admin::access::password_reset;
 use crate::admin::errors::{about, unreadable};
-use crate::admin::{Admin, arguments, password_reset, withheld};
-use mail::accounts::Account;
-use mail::sources::{SourceError, Steps};
+use crate::admin::people::accounts::existing;
+use crate::admin::people::withheld;
+use crate::admin::{Admin, arguments};
 use mail_api::admin::AdminError;
 use mail_api::admin::{AddressChange, Note, Source, SourceOptions};
+use mail_core::accounts::Account;
+use mail_logins::sources::{SourceError, Steps};
 use model::directory::links::{self, Link, LinkKind, Standing};
 use model::directory::rename::original_address;
 use model::directory::{domain_of, roles};

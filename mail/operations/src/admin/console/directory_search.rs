@@ -25,7 +25,7 @@ pub async fn domains(admin: &Admin, caller: &Caller, search: DomainSearch) -> Re
         let (items, next) = page::fill(&Vec::from_iter(names.take(limit + 1).cloned()), limit, |name| {
             let accounts = index.accounts.count(Some(std::slice::from_ref(name)));
             let (row, alias_of) = (view::domain(rows, name)?, domain_aliases::target(rows, name)?);
-            let dns_faults = mail::health::RecordFaults::summary(rows, name)?;
+            let dns_faults = mail_core::health::RecordFaults::summary(rows, name)?;
             let tenant = model::directory::tenants::of(rows, name)?;
             Ok(row.map(|row| DomainItem {
                 name: name.clone(),
@@ -53,13 +53,13 @@ pub async fn accounts(admin: &Admin, caller: &Caller, search: AccountSearch) -> 
         Ok(AccountPage { items, next, total: index.accounts.count(scope.as_deref()) })
     });
     let mut page = read.await?;
-    admin::quota::fill(admin, &mut page.items).await;
+    admin::people::quota::fill(admin, &mut page.items).await;
     Ok(page)
 }
 
 fn matching_account(rows: &dyn Read, address: &str, pattern: &Pattern) -> Result<Option<AccountItem>, ReadError> {
     let Some((id, row)) = view::account_by_address(rows, address)? else { return Ok(None) };
-    let (text, item) = (account_text(&row), admin::accounts::item(rows, id, row)?);
+    let (text, item) = (account_text(&row), admin::people::accounts::item(rows, id, row)?);
     Ok(pattern.matches(&text, item.role.is_some().into()).then_some(item))
 }
 
@@ -91,7 +91,7 @@ async fn sorted_accounts(
         return Err(error.remedy("choose a domain, or run: mailnode account list --sort"));
     };
     if order == AccountOrder::Size {
-        admin::quota::fill(admin, &mut items).await;
+        admin::people::quota::fill(admin, &mut items).await;
     }
     let key = |item: &AccountItem| (order.rank(item), item.address.clone());
     items.retain(|item| after.as_ref().is_none_or(|after| key(item) > *after));
@@ -100,7 +100,7 @@ async fn sorted_accounts(
     let next =
         items.last().filter(|_| items.len() < matches).map(key).map(|(rank, address)| format!("{rank} {address}"));
     if order != AccountOrder::Size {
-        admin::quota::fill(admin, &mut items).await;
+        admin::people::quota::fill(admin, &mut items).await;
     }
     Ok(AccountPage { items, next, total })
 }
@@ -113,7 +113,7 @@ pub async fn aliases(admin: &Admin, caller: &Caller, search: AliasSearch) -> Res
         let found = index.aliases.search(scope.as_deref(), &search.cursor.unwrap_or_default(), &pattern, limit + 1);
         let (items, next) = page::fill(&found, limit, |address| {
             let row = view::alias(rows, address)?.filter(|row| pattern.matches(&alias_text(address, row), 0));
-            row.map(|row| admin::aliases::item(&directory, rows, address.clone(), row.targets)).transpose()
+            row.map(|row| admin::addresses::aliases::item(&directory, rows, address.clone(), row.targets)).transpose()
         })?;
         Ok(AliasPage { items, next, total: index.aliases.count(scope.as_deref()) })
     })

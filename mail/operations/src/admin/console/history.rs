@@ -3,9 +3,9 @@
 use super::overview::disk_space;
 use super::peers::{Peers, Question};
 use crate::admin::Admin;
-use mail::history::{Rings, merge};
-use mail::metrics::Metrics;
 use mail_api::admin::{AdminError, History, HistorySpan};
+use mail_core::history::{Rings, merge};
+use mail_core::metrics::Metrics;
 
 impl Admin {
     /// To be called every [`crate::limits::console::SAMPLE_INTERVAL`].

@@ -5,9 +5,9 @@ use super::{directory_search, queue_search};
 use crate::admin::Admin;
 use crate::admin::queue::QueueSummary;
 use crate::admin::survey::{Depth, Survey};
-use mail::health::bounded;
-use mail::health::fault_tolerance::{is_outdated, member_of};
 use mail_api::admin::{AdminError, Attention, ClusterMap, ClusterNode, DiskSpace, NodeItem, Overview};
+use mail_core::health::bounded;
+use mail_core::health::fault_tolerance::{is_outdated, member_of};
 use serde::Serialize;
 
 /// What the console of a node before format 19 asks this one.

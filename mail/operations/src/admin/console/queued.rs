@@ -8,15 +8,15 @@ use crate::limits::console::HEADER_CHARACTERS_MAX;
 use crate::listing::queue::state;
 use cluster::Cluster;
 use cluster::runtime::blocking;
-use mail::body::beginning;
-use mail::hold_reason::HoldReason;
-use mail::optional::Step;
-use mail::retry::Expiry;
 use mail_api::admin::{AdminError, Caller, QueueDetails, QueueEntry, QueueState, RoleName};
+use mail_core::body::beginning;
+use mail_core::hold_reason::HoldReason;
+use mail_core::optional::Step;
+use mail_core::retry::Expiry;
 use model::queue::row::QueueRow;
 use model::queue::small_body;
 use model::{BodyHash, GroupId, MessageId};
-use protocols::mime::{Envelope, header_in_utf8};
+use protocols_base::mime::{Envelope, header_in_utf8};
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 

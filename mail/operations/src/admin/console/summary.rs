@@ -3,8 +3,8 @@
 use super::peers::Peers;
 use super::{history, queue_search};
 use crate::admin::Admin;
-use mail::history::summary::Period;
 use mail_api::admin::{AdminError, MailSummary};
+use mail_core::history::summary::Period;
 
 pub async fn of_cluster(admin: &Admin, day: Option<u32>) -> Result<MailSummary, AdminError> {
     let (cluster, peers) = (&admin.services.cluster, Peers::all(admin).await?);

@@ -1,15 +1,15 @@
 //! Checks or imports a whole file of accounts. It sends the batches that the command line would, as its caller, so they
 //! are checked and audited alike.
 
-use crate::admin::account_lines::{Entry, Line, check_lines, next_batch};
 use crate::admin::errors::transient;
+use crate::admin::people::account_lines::{Entry, Line, check_lines, next_batch};
 use crate::admin::{Admin, rights};
 use crate::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
 use cluster::runtime::{Instant, blocking};
-use mail::auth::passwords::generated;
 use mail_api::admin::{
     AccountTable, AdminError, Caller, Command, ImportItem, ImportOutcome, LineOutcome, TableLine, TableReport, command,
 };
+use mail_logins::auth::passwords::generated;
 use std::collections::BTreeSet;
 
 struct Parsed {

@@ -2,7 +2,7 @@
 
 use crate::limits::admin::{EFFECT_ROW_BYTES, EFFECT_ROWS_MAX};
 use cluster::DirectoryState;
-use mail::directory::DirectorySource;
+use mail_core::directory::DirectorySource;
 use model::overlay::{Overlay, Writes};
 use model::txn::{Txn, Visit};
 use model::{Read, ReadError};
@@ -16,7 +16,7 @@ use std::sync::atomic::Ordering::Relaxed;
 pub(super) struct Rows {
     base: Arc<dyn Read + Send + Sync>,
     writes: Arc<Writes>,
-    /// Lets a [`mail::directory::Directory`] over these rows keep its answers.
+    /// Lets a [`mail_core::directory::Directory`] over these rows keep its answers.
     state: Option<DirectoryState>,
     /// Rows read so far; `None` for no bound.
     read: Option<Arc<AtomicUsize>>,

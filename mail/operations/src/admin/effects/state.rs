@@ -3,18 +3,18 @@
 use super::fact::Thing;
 use super::holdings::ByAccount;
 use super::rows::Rows;
-use mail::directory::routing::{Action, Direction, Routing};
-use mail::directory::{Directory, login_name};
-use mail::recipients::Policy;
-use mail::scripts::targets::stays_here;
-use mail::settings::{Overrides, Settings};
 use mail_api::admin::Role;
+use mail_core::directory::routing::{Action, Direction, Routing};
+use mail_core::directory::{Directory, login_name};
+use mail_core::settings::{Overrides, Settings};
+use mail_flow::recipients::Policy;
+use mail_flow::scripts::targets::stays_here;
 use model::directory::view::{self, NoTarget, Routes, Target};
 use model::directory::{domain_aliases, domain_of, forward, groups, masks, roles, send_as, tenants};
 use model::mailbox::name::INBOX;
 use model::mailbox::sharing::{Acl, Grantee, Rights};
 use model::{AccountId, ReadError, UnixMillis};
-use protocols::dav::{self, Service};
+use protocols_dav::Service;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -230,7 +230,7 @@ impl State {
         let mut found = BTreeSet::from_iter(folders.map(|(name, _)| (Thing::Folder, name.as_str())));
 
         for (name, shared) in &holdings.collections {
-            if shared.rights_of(guest, &groups) >= Some(dav::Rights::Read) {
+            if shared.rights_of(guest, &groups) >= Some(protocols_dav::Rights::Read) {
                 let thing = if shared.service == Service::Calendars { Thing::Calendar } else { Thing::AddressBook };
                 found.insert((thing, name));
             }
@@ -241,7 +241,7 @@ impl State {
     /// The accounts to which an address belongs, so that they may send as it.
     pub fn owners(&self, address: &str) -> Result<BTreeSet<AccountId>, ReadError> {
         let targets = view::resolve(&self.rows, &concrete(address))?.unwrap_or_default();
-        Ok(targets.iter().filter_map(mail::accounts::account_of).filter(|id| self.user(*id).is_some()).collect())
+        Ok(targets.iter().filter_map(mail_core::accounts::account_of).filter(|id| self.user(*id).is_some()).collect())
     }
 
     /// `address` may be any grant.
@@ -317,7 +317,7 @@ fn people(rows: &Rows, domains: &BTreeSet<String>) -> Result<BTreeMap<AccountId,
     let mut people = BTreeMap::new();
     for (id, row) in view::accounts(rows)? {
         let has_role = row.admin || lesser_roles.contains_key(&id);
-        let role = if has_role { crate::admin::roles::of(rows, id)? } else { None };
+        let role = if has_role { crate::admin::access::roles::of(rows, id)? } else { None };
         let tenant = tenant_of.get(domain_of(&row.address)).cloned().flatten();
         let access = Access {
             is_enabled: row.enabled,

@@ -1,7 +1,7 @@
 //! Comparisons of directories in memory.
 
 use super::*;
-use mail::settings::Overrides;
+use mail_core::settings::Overrides;
 use model::Outcome;
 use model::directory::DirectoryCommand::{self, *};
 use model::directory::forward::Forward;

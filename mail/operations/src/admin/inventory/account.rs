@@ -1,15 +1,18 @@
 //! Reads each holding of an account, from the directory, its shard and the queue.
 
 use super::{counted, phrase};
-use crate::admin::accounts::owner;
+use crate::admin::access::roles;
+use crate::admin::addresses::redirects;
 use crate::admin::auth::links;
 use crate::admin::errors::{blocking, transient};
 use crate::admin::paging::fitting;
+use crate::admin::people::accounts::owner;
+use crate::admin::people::{departures, leaver_calendars, leaver_mail};
 use crate::admin::routing::mentions;
-use crate::admin::{Admin, departures, leaver_calendars, leaver_mail, redirects, roles, sieve};
-use mail::accounts::Account;
-use mail::auth::api_tokens;
+use crate::admin::{Admin, sieve};
 use mail_api::admin::{AdminError, Inventory, InventoryItem, Note};
+use mail_core::accounts::Account;
+use mail_logins::auth::api_tokens;
 use model::directory::access::{self, AccessKind};
 use model::directory::inventory::ties::{self, Tie};
 use model::directory::inventory::{Holding, Removal};
@@ -18,7 +21,7 @@ use model::directory::{forward, masks, password_link, registry, send_as, shared,
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::sharing::{self, Grantee};
 use model::{AccountId, Read, ReadError, UnixMillis};
-use protocols::dav::{self, Service};
+use protocols_dav::Service;
 use std::collections::BTreeSet;
 
 type Found = Vec<(Holding, Note)>;
@@ -223,7 +226,7 @@ fn shares(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Found
             grantees.extend(allowed.map(|grantee| ("folders shared with", grantee.clone())));
         }
     }
-    for shared in dav::sharing::all(shard, id)? {
+    for shared in protocols_dav::sharing::all(shard, id)? {
         let words = match shared.service {
             Service::Calendars => "calendars shared with",
             Service::AddressBooks => "address books shared with",
@@ -244,7 +247,7 @@ fn shares(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Found
     }
     for (words, owners) in [
         ("folders shared, now or formerly, by", sharing::owners(shard, id, usize::MAX)?),
-        ("calendars or address books shared, now or formerly, by", dav::sharing::hinted_owners(shard, id)?),
+        ("calendars or address books shared, now or formerly, by", protocols_dav::sharing::hinted_owners(shard, id)?),
     ] {
         for other in owners {
             if !tenants::accounts_may_share(directory, id, other)? {

@@ -1,15 +1,17 @@
 //! Reads each holding of a domain.
 
 use super::{counted, phrase};
+use crate::admin::Admin;
+use crate::admin::addresses::redirects;
 use crate::admin::arguments::existing_domain;
 use crate::admin::errors::{no_domain, unreadable};
+use crate::admin::hosting::{domain_removal, domain_rename};
 use crate::admin::paging::fitting;
-use crate::admin::{Admin, domain_removal, domain_rename, redirects};
-use mail::directory::references::words_for;
-use mail::directory::routing::{Action, Pattern, Rule};
-use mail::health::fault_tolerance::some_of;
-use mail::settings::stored::Stored;
 use mail_api::admin::{AdminError, Inventory, InventoryItem, Note};
+use mail_core::directory::references::words_for;
+use mail_core::directory::routing::{Action, Pattern, Rule};
+use mail_core::health::fault_tolerance::some_of;
+use mail_core::settings::stored::Stored;
 use model::directory::inventory::homes::{self, Home};
 use model::directory::inventory::{DomainHolding, DomainRemoval};
 use model::directory::quota::Scope;

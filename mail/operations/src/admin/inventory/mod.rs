@@ -22,5 +22,5 @@ fn phrase(is_so: bool, text: &str) -> Vec<Note> {
 
 /// Nothing for none.
 fn counted(count: u64, one: &str, many: &str) -> Vec<Note> {
-    phrase(count > 0, &mail::units::count(count, one, many))
+    phrase(count > 0, &mail_core::units::count(count, one, many))
 }

@@ -1,8 +1,8 @@
 //! A lost message has only its row left. This reads what the row says of it, and which command removes it. Pure.
 
 use cluster::scrub::BodyHolder;
-use mail::time::rfc3339;
 use mail_api::admin::{LostItem, LostKind};
+use mail_core::time::rfc3339;
 use model::mailbox::{MailboxCommand, dav, retained, row};
 use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, ModSeq, Read, ReadError, Uid, held_body, queue};
 

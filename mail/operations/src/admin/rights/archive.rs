@@ -1,10 +1,11 @@
 //! The addresses that only an administrator can change, because archive rules depend on them.
 
+use crate::admin::addresses::archives;
 use crate::admin::errors::unreadable;
-use crate::admin::{Admin, archives, arguments};
-use mail::directory::references::may_mean;
-use mail::directory::routing::{Action, Pattern, Routing, sole_account};
+use crate::admin::{Admin, arguments};
 use mail_api::admin::{AdminError, Naming};
+use mail_core::directory::references::may_mean;
+use mail_core::directory::routing::{Action, Pattern, Routing, sole_account};
 use model::directory::{holders, undelete, view};
 use model::{Read, ReadError, UnixMillis};
 use std::collections::BTreeSet;

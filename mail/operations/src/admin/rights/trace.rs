@@ -1,8 +1,8 @@
 //! Confines a trace to the mail of a domain administrator's domains.
 
 use super::redaction::Tenant;
-use mail::trace::{Subject, TraceEvent, sentence};
 use mail_api::admin::TraceItem;
+use mail_core::trace::{Subject, TraceEvent, sentence};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! From the stored settings and typed rules to an edit of the settings. Pure.
 
-use mail::directory::routing::{Action, Endpoint, Hop, Relay, Rule, relay_name};
 use mail_api::admin::{AdminError, SettingTexts, SettingsEdit, masked_rule};
+use mail_core::directory::routing::{Action, Endpoint, Hop, Relay, Rule, relay_name};
 
 /// A stored item, and its rule unless only a later release understands it.
 type Item = (String, Option<Rule>);

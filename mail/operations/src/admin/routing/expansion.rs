@@ -3,8 +3,8 @@
 //! [`Steps`] collects the steps of one part of an explanation.
 
 use crate::limits::admin::{EXPLAINED_NAMES_MAX, EXPLAINED_STEPS_MAX};
-use mail::directory::routing::{ROLES, Routing, Rule};
 use mail_api::admin::{GROUP_PREFIX, RouteStep, RouteStepKind as Kind, RouteStepKind};
+use mail_core::directory::routing::{ROLES, Routing, Rule};
 use model::directory::postmaster::stands_in_for;
 use model::directory::view::{self, Routes};
 use model::directory::visitor::{Hop, Next, Visitor};

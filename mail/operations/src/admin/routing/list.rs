@@ -3,8 +3,8 @@
 use crate::admin::Admin;
 use crate::admin::paging::fitting;
 use crate::admin::settings::{self, route_notes};
-use mail::directory::routing::{Action, Direction, Hop, Pattern, RequiredTls, Routing, Rule};
 use mail_api::admin::{AdminError, RouteItem, RouteKind, RouteTable, SettingSource};
+use mail_core::directory::routing::{Action, Direction, Hop, Pattern, RequiredTls, Routing, Rule};
 use model::directory::view;
 use model::{Read, ReadError};
 

@@ -3,9 +3,9 @@
 use crate::admin::Admin;
 use crate::admin::errors::unreadable;
 use crate::admin::paging::fitting;
-use mail::directory::references;
-use mail::directory::routing::{Pattern, Rule};
 use mail_api::admin::{AdminError, Note};
+use mail_core::directory::references;
+use mail_core::directory::routing::{Pattern, Rule};
 
 /// The rules that name one of these addresses, as what still references them.
 pub(in crate::admin) fn references(admin: &Admin, addresses: &[String]) -> Result<Vec<Note>, AdminError> {

@@ -1,7 +1,7 @@
 //! Finds the changes of settings that nodes of earlier releases would ignore, and so bounce or misroute mail. Pure.
 
-use mail::directory::routing::{OauthClient, Rule};
 use mail_api::admin::SettingChange;
+use mail_core::directory::routing::{OauthClient, Rule};
 use model::Feature;
 
 const SINCE_FORMAT_19: [&str; 10] = [
@@ -59,7 +59,7 @@ mod tests {
     #[test]
     fn only_a_login_with_oauth_needs_a_format() {
         for (name, login) in [("relay-login", "ann\npw"), ("route-login", "a.test:25=ann\npw")] {
-            let needed = |item: &str| format_of(name, &mail::settings::find(name).unwrap().masked(item));
+            let needed = |item: &str| format_of(name, &mail_core::settings::find(name).unwrap().masked(item));
             assert_eq!([needed(login), needed(&format!("{login}\noauth a.test 1"))], [None, Some(21)]);
         }
     }
@@ -77,7 +77,7 @@ mod tests {
             assert_eq!(format_of("route", &format!("a.test=mx {rule}")), Some(20), "{rule}");
         }
         for name in SINCE_FORMAT_19.into_iter().chain(SINCE_FORMAT_20) {
-            assert!(mail::settings::find(name).is_some() && needs(name, "x") && !needs(name, ""), "{name}");
+            assert!(mail_core::settings::find(name).is_some() && needs(name, "x") && !needs(name, ""), "{name}");
         }
     }
 }

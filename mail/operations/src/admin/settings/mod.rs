@@ -14,17 +14,17 @@ use super::Admin;
 use super::errors::{explained, refusal_words, unavailable};
 use super::paging::fitting;
 use crate::limits::settings::CHANGE_ATTEMPTS_MAX;
-use mail::replication::audit::AuditScope;
-use mail::replication::format::supports;
-use mail::settings::overrides::Summary;
-use mail::settings::stored::{self, Stored};
-use mail::settings::{Definition, TABLE, Values};
-use mail::time::rfc3339;
 use mail_api::admin::{
     AdminError, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit, SettingsOutcome,
     SettingsRevision,
 };
 use mail_api::execute;
+use mail_core::replication::audit::AuditScope;
+use mail_core::replication::format::supports;
+use mail_core::settings::overrides::Summary;
+use mail_core::settings::stored::{self, Stored};
+use mail_core::settings::{Definition, TABLE, Values};
+use mail_core::time::rfc3339;
 use model::directory::registry::{JUNK_SINCE, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
@@ -117,7 +117,7 @@ async fn store(
             return Ok(outcome);
         }
         if !may_end_mail {
-            super::archives::check_routes(admin, &change.old.routing, &change.new.routing)?;
+            super::addresses::archives::check_routes(admin, &change.old.routing, &change.new.routing)?;
             queued_mail::check(admin, change).await?;
         }
         let reply = admin.try_to_change_directory(DirectoryCommand::SwapSettings { swaps }).await?;

@@ -1,7 +1,7 @@
 //! Warns of settings that name an unsuitable domain or account. Pure.
 
-use mail::directory::{normalise_address, normalise_domain};
 use mail_api::admin::SettingChange;
+use mail_core::directory::{normalise_address, normalise_domain};
 use model::directory::{domain_aliases, roles, view};
 use model::{Read, ReadError};
 

@@ -1,9 +1,9 @@
 //! From the stored values and an edit to checked new values, and the difference between the two. Pure.
 
-use mail::directory::routing::{Action, Rule};
-use mail::settings::stored::{Stored, normalised};
-use mail::settings::{Definition, TABLE, Values, find, parse, relay_in};
 use mail_api::admin::{AdminError, ErrorCode, SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
+use mail_core::directory::routing::{Action, Rule};
+use mail_core::settings::stored::{Stored, normalised};
+use mail_core::settings::{Definition, TABLE, Values, find, parse, relay_in};
 use model::UnixMillis;
 use model::directory::registry::{JUNK_SINCE, UNDELETE_RETENTION};
 use model::directory::settings::Swap;

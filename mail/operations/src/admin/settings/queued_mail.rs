@@ -5,10 +5,10 @@
 use crate::admin::Admin;
 use crate::admin::queue::shards;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
-use mail::directory::fold;
-use mail::directory::routing::{Hop, Routing};
-use mail::settings::Values;
 use mail_api::admin::{AdminError, ErrorCode};
+use mail_core::directory::fold;
+use mail_core::directory::routing::{Hop, Routing};
+use mail_core::settings::Values;
 use model::directory::view::{NoTarget, expand_routed};
 use model::queue::row::{QueueRecipient, QueueRow};
 use model::queue::view;

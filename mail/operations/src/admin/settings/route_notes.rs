@@ -1,7 +1,7 @@
 //! Says what a rule does to local mail, where that may not be meant. Pure.
 
-use mail::directory::routing::{Action, Hop, Pattern, Relay, Routing, Rule};
 use mail_api::admin::SettingChange;
+use mail_core::directory::routing::{Action, Hop, Pattern, Relay, Routing, Rule};
 use model::directory::view;
 use model::{Feature, Read, ReadError};
 use std::collections::{BTreeMap, BTreeSet};

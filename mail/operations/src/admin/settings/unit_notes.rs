@@ -1,8 +1,8 @@
 //! Warns of sizes and times that are valid, but more likely a slip in the unit. Pure.
 
-use mail::units;
-use mail::units::plausible::{KEPT_MAIL_SECONDS_MIN, PERIOD_SECONDS_MIN, short_time, small_size};
 use mail_api::admin::SettingChange;
+use mail_core::units;
+use mail_core::units::plausible::{KEPT_MAIL_SECONDS_MIN, PERIOD_SECONDS_MIN, short_time, small_size};
 
 /// The notes on the values that `changes` add.
 pub(super) fn of_changes(changes: &[SettingChange]) -> Vec<String> {
@@ -23,7 +23,7 @@ fn note(setting: &str, value: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail::settings::TABLE;
+    use mail_core::settings::TABLE;
 
     #[test]
     fn slips_are_noted_and_defaults_are_not() {

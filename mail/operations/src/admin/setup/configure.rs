@@ -2,11 +2,13 @@
 
 use super::default_domain;
 use crate::admin::arguments::existing_domain;
-use crate::admin::{Admin, accounts, domains, settings, unreadable};
+use crate::admin::hosting::domains;
+use crate::admin::people::accounts;
+use crate::admin::{Admin, settings, unreadable};
 use crate::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use mail_api::admin::{AcmeOptions, AdminError, SettingTexts, SettingsEdit, SetupAdministrator, SetupDomain};
 use model::directory::view;
-use protocols::address::is_at_or_below;
+use protocols_base::address::is_at_or_below;
 
 pub(super) async fn domain(admin: &Admin, name: Option<&str>) -> Result<SetupDomain, AdminError> {
     let name = match name {

@@ -2,9 +2,13 @@
 //! The link to the wizard is a password link of the first administrator.
 
 use super::{configure, full_hostname, host};
+use crate::admin::access::password_link;
+use crate::admin::addresses::aliases;
 use crate::admin::arguments::{check_single, new_address};
 use crate::admin::errors::transient;
-use crate::admin::{Admin, aliases, domains, password_link, rename, unreadable};
+use crate::admin::hosting::domains;
+use crate::admin::people::rename;
+use crate::admin::{Admin, unreadable};
 use crate::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use cluster::Cluster;
 use mail_api::admin::{AdminError, HostnameChange};

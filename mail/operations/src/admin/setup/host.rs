@@ -2,10 +2,10 @@
 
 use crate::admin::{Admin, unreadable};
 use futures::future::BoxFuture;
-use mail::delivery::Delivery;
-use mail::directory::local_domain;
-use mail::settings::parse;
 use mail_api::admin::{AdminError, DnsRecordItem, HostnameChange};
+use mail_core::directory::local_domain;
+use mail_core::settings::parse;
+use mail_flow::delivery::Delivery;
 use std::net::IpAddr;
 
 /// The machine's part of setup.

@@ -13,14 +13,14 @@ pub use host::{Machine, SetupHost, default_domain, full_hostname};
 use super::Admin;
 use crate::admin::errors::transient;
 use crate::limits::admin::TEST_MESSAGE_LIFETIME_MS;
-use mail::delivery::OwnMail;
-use mail::recipients::Policy;
-use mail::trace::TraceEvent;
-use mail::{TRACE, ids};
 use mail_api::admin::{AdminError, TestMessage};
 use mail_api::execute;
-use protocols::address::Address;
-use protocols::mime::automatic::notice_header;
+use mail_core::trace::TraceEvent;
+use mail_core::{TRACE, ids};
+use mail_flow::delivery::OwnMail;
+use mail_flow::recipients::Policy;
+use protocols_base::address::Address;
+use protocols_base::mime::automatic::notice_header;
 
 execute! { admin: Admin;
     SetupStatus => progress::status(admin).await,

@@ -4,10 +4,10 @@ use super::configure::{has_own_certificate, nearest_domain};
 use super::{first_run, host};
 use crate::admin::Admin;
 use crate::doctor::{address_record, is_needed, to_publish, zone};
-use mail::directory::routing::{PROVIDERS, Provider};
 use mail_api::admin::{
     AdminError, CertificateState, DnsRecordItem, PendingCertificate, RelayProvider, SetupProgress, SetupStatus, command,
 };
+use mail_core::directory::routing::{PROVIDERS, Provider};
 use model::directory::domain_of;
 use std::net::IpAddr;
 

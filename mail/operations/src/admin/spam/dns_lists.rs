@@ -3,8 +3,8 @@
 use super::suggested::{self, SETTINGS, SUGGESTED};
 use crate::admin::{Admin, settings};
 use futures::future::join_all;
-use mail::spam::lists_in_use::ListInUse;
 use mail_api::admin::{AdminError, DnsListChoice, DnsLists, Finding, SettingTexts, SettingsEdit, Severity};
+use mail_junk::spam::lists_in_use::ListInUse;
 
 /// The name of the check in findings.
 pub(super) const CHECK: &str = "dns-lists";

@@ -2,10 +2,11 @@
 
 use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::page_of;
+use crate::admin::people::accounts;
 use crate::admin::rights::domain_of;
-use crate::admin::{Admin, accounts, arguments};
-use mail::spam::lists::ListError;
+use crate::admin::{Admin, arguments};
 use mail_api::admin::{AdminError, Caller, Page, SpamList, SpamListEntry, SpamListPage, SpamScope};
+use mail_junk::spam::lists::ListError;
 use model::directory::spam::{self, Listing, Scope};
 use model::directory::view;
 use model::{Read, ReadError};

@@ -11,15 +11,16 @@ pub mod suggested;
 
 pub use doctor::spam_findings;
 
+use super::Admin;
 use super::errors::{transient, unreadable};
-use super::{Admin, accounts};
-use mail::digest::{Rescue, named_account, named_email};
-use mail::dns::Resolver;
-use mail::spam::outgoing::{HeldAccount, HeldMail};
-use mail::time::rfc3339;
+use super::people::accounts;
 use mail_api::admin::{AdminError, Caller, SpamHold, SpamMessage, SpamReason, SpamReleased, SpamVerdict};
 use mail_api::execute;
 use mail_api::junk_link::Whereabouts;
+use mail_core::dns::Resolver;
+use mail_core::time::rfc3339;
+use mail_flow::digest::{Rescue, named_account, named_email};
+use mail_junk::spam::outgoing::{HeldAccount, HeldMail};
 use model::{AccountId, Feature};
 
 execute! { admin: Admin, caller: Caller;

@@ -1,9 +1,10 @@
 //! Makes the filter learn and forget. Each command returns when this node's model has the change.
 
+use crate::admin::Admin;
 use crate::admin::errors::unavailable;
-use crate::admin::{Admin, accounts};
-use mail::spam::learning::{Counts, LearnError};
+use crate::admin::people::accounts;
 use mail_api::admin::{AdminError, SpamForgotten, SpamLabel, SpamLearned, SpamMessage};
+use mail_junk::spam::learning::{Counts, LearnError};
 use model::AccountId;
 use model::directory::spam::{Label, pools};
 use std::collections::BTreeSet;

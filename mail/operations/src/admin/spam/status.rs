@@ -3,10 +3,10 @@
 use crate::admin::Admin;
 use crate::admin::console::history;
 use crate::admin::console::peers::Peers;
-use mail::history::merge;
-use mail::history::weeks::spam_weeks;
-use mail::spam::origin_name;
 use mail_api::admin::{AdminError, History, HistorySpan, SpamFigures, SpamSamples, SpamStatus};
+use mail_core::history::merge;
+use mail_core::history::weeks::spam_weeks;
+use mail_junk::spam::origin_name;
 use model::directory::spam::{Label, all_learned};
 use model::directory::view;
 use model::{AccountId, Read, ReadError};

@@ -247,8 +247,8 @@ fn zone_of(item: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail::settings::Values;
-    use mail::spam::judge::JUNK_SCORE_DEFAULT;
+    use mail_core::settings::Values;
+    use mail_junk::spam::judge::JUNK_SCORE_DEFAULT;
 
     const KEY: &str = "abcdefghijklmnopqrstuvwxyz";
 

@@ -2,9 +2,9 @@
 //! cluster without an administrator.
 
 use crate::limits::health::ROWS_PER_PAGE;
-use mail::health::Level::{Notice, Warning};
-use mail::health::fault_tolerance::some_of;
-use mail::health::{Finding, Findings, Kind};
+use mail_core::health::Level::{Notice, Warning};
+use mail_core::health::fault_tolerance::some_of;
+use mail_core::health::{Finding, Findings, Kind};
 use model::directory::aliases::{self, Senders};
 use model::directory::view::{self, NoTarget, Routes};
 use model::directory::{domain_of, groups};

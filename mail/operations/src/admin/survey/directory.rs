@@ -4,11 +4,11 @@ use super::{Depth, addresses, settings};
 use crate::admin::Admin;
 use crate::limits::alerts::OPEN_PER_KIND_MAX;
 use crate::limits::health::{INCIDENT_SHOWN_MS, ROWS_POLLED_MAX, ROWS_SURVEYED_MAX};
-use mail::auth::api_tokens::{self, Orphan};
-use mail::health::Level::Warning;
-use mail::health::{Finding, Findings, Kind, RecordFaults};
-use mail::undelete::EarlyErasure;
 use mail_api::admin::{AdminError, DnsRecordItem};
+use mail_core::health::Level::Warning;
+use mail_core::health::{Finding, Findings, Kind, RecordFaults};
+use mail_flow::undelete::EarlyErasure;
+use mail_logins::auth::api_tokens::{self, Orphan};
 use model::directory::{registry, view};
 use model::{Read, ReadError, UnixMillis};
 

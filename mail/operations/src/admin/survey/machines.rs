@@ -5,9 +5,9 @@ use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::join_all;
-use mail::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space, stuck_removals};
-use mail::peer_messages::Query;
 use mail_api::admin::{AdminError, NodeItem, Severity};
+use mail_core::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space, stuck_removals};
+use mail_core::peer_messages::Query;
 use model::NodeId;
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Runs every check of [`mail::health`], for `status`, `doctor`, alerts and the console. The checks run at once, and
+//! Runs every check of [`mail_core::health`], for `status`, `doctor`, alerts and the console. The checks run at once, and
 //! one that fails or hangs costs only its own findings.
 
 mod addresses;
@@ -10,8 +10,8 @@ mod settings;
 use super::Admin;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::health::{ClusterOverview, Findings, Kind};
 use mail_api::admin::{AdminError, BackupStatus};
+use mail_core::health::{ClusterOverview, Findings, Kind};
 
 /// How much a survey may read.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -11,13 +11,13 @@ use crate::backup::Backup;
 use crate::limits::alerts::{QUEUE_AGE, QUEUE_SCANNED_MAX};
 use cluster::recover::Recovered;
 use cluster::runtime::blocking_with;
-use mail::health::Level::{Notice, Warning};
-use mail::health::fault_tolerance::some_of;
-use mail::health::{Finding, Findings, Kind, bounded};
-use mail::spam::outgoing::HeldAccount;
-use mail::time::rfc3339;
-use mail::units::count;
 use mail_api::admin::{AdminError, BackupStatus, VerifyItem};
+use mail_core::health::Level::{Notice, Warning};
+use mail_core::health::fault_tolerance::some_of;
+use mail_core::health::{Finding, Findings, Kind, bounded};
+use mail_core::time::rfc3339;
+use mail_core::units::count;
+use mail_junk::spam::outgoing::HeldAccount;
 use model::directory::import::substitutes;
 use model::directory::row::AccountRow;
 use model::directory::send_as::FromCheck;
@@ -192,7 +192,7 @@ async fn notices(admin: &Admin, depth: Depth) -> Result<Vec<String>, AdminError>
     if depth == Depth::Full {
         notices.extend(admin.services.cluster.recovered().await.ok().flatten().and_then(lost_mail));
         notices.extend(substitute_accounts(&admin.read_directory(substitutes).await?));
-        notices.extend(crate::admin::shares::beyond_their_domain(admin).await.ok().flatten());
+        notices.extend(crate::admin::access::shares::beyond_their_domain(admin).await.ok().flatten());
     }
     Ok(notices)
 }

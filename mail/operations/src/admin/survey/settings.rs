@@ -1,9 +1,9 @@
 //! Finds settings that are valid, but let no mail in.
 
-use mail::directory::routing::Routing;
-use mail::health::Level::Warning;
-use mail::health::{Finding, Kind};
-use mail::units::plausible::small_size;
+use mail_core::directory::routing::Routing;
+use mail_core::health::Level::Warning;
+use mail_core::health::{Finding, Kind};
+use mail_core::units::plausible::small_size;
 use model::directory::quota::Scope;
 use model::directory::view;
 use model::{Read, ReadError};

@@ -24,7 +24,7 @@ pub struct Key(pub(in crate::backup) [u8; 32]);
 impl Key {
     /// A new key, as the text of its key file.
     pub(in crate::backup) fn generate() -> String {
-        model::hex::encode(&mail::ids::random::<32>())
+        model::hex::encode(&mail_core::ids::random::<32>())
     }
 
     /// The key in a key file. White space around it, a byte order mark and the label of `backup set` do not count.
@@ -55,7 +55,7 @@ impl Key {
         }
         let mut object = Vec::with_capacity(2 * HEAD_BYTES + zstd::compress_bound(content.len()));
         object.push(VERSION);
-        object.extend(mail::ids::random::<32>());
+        object.extend(mail_core::ids::random::<32>());
         let mut behind_head = Cursor::new(&mut object);
         behind_head.set_position(HEAD_BYTES as u64);
         let mut compressor = zstd::bulk::Compressor::new(ZSTD_LEVEL)?;

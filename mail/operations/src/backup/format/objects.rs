@@ -47,7 +47,7 @@ pub struct Upload {
 
 impl Upload {
     pub fn new(index: u64) -> Upload {
-        Upload { index, nonce: u64::from_be_bytes(mail::ids::random()) }
+        Upload { index, nonce: u64::from_be_bytes(mail_core::ids::random()) }
     }
 
     pub fn name(self, number: u64) -> Name {

@@ -16,13 +16,13 @@ use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use bytes::Bytes;
 use cluster::ReadView;
 use cluster::runtime::Waiter;
-use mail::accounts::Account;
-use mail::directory::{Directory, login_name};
-use mail::mailbox::Mailboxes;
-use mail::replication::propose::propose_in_directory;
-use mail::replication::reading::read_until;
-use mail::undelete::{DeletedMail, other_person, wake_timeless};
 use mail_api::admin::{AccountRestore, RestoreReport, RestoredObjects};
+use mail_core::accounts::Account;
+use mail_core::directory::{Directory, login_name};
+use mail_core::replication::propose::propose_in_directory;
+use mail_core::replication::reading::read_until;
+use mail_flow::undelete::{DeletedMail, other_person, wake_timeless};
+use mail_mailbox::Mailboxes;
 use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
 use model::mailbox::dav::Transaction;
@@ -30,8 +30,9 @@ use model::mailbox::journal::Kind;
 use model::mailbox::muting::mutes;
 use model::mailbox::{MailboxCommand, row, view};
 use model::{AccountId, Feature, Flags, FolderId, GroupId, Read, ReadError, Reply};
-use protocols::imap::store::{FlagNames, StoreError};
-use protocols::jmap::retention;
+use protocols_base::retention;
+use protocols_base::store::StoreError;
+use protocols_imap::store::FlagNames;
 use std::collections::BTreeSet;
 use storage::Store;
 
@@ -74,7 +75,7 @@ impl Live<'_> {
     }
 
     pub fn commit(&self, account: &Account, transaction: Transaction, large: Vec<Bytes>) -> Result<(), StoreError> {
-        let committed = Waiter::here().wait(mail::dav::commit(self.mailboxes, account, transaction, large));
+        let committed = Waiter::here().wait(mail_flow::dav::commit(self.mailboxes, account, transaction, large));
         committed.unwrap_or(Err(StoreError::Unavailable)).map(drop)
     }
 }

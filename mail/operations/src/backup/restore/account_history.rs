@@ -14,7 +14,7 @@ use model::mailbox::view::changes_since;
 use model::{
     AccountId, BodyHash, Change, Flags, FolderId, GroupId, ModSeq, Outcome, Read, Touch, Txn, UnixMillis, codec, key,
 };
-use protocols::jmap::retention::{self, Days};
+use protocols_base::retention::{self, Days};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow::{self, Break, Continue};

@@ -2,7 +2,7 @@
 
 use super::account_history::Owner;
 use crate::backup::error::{BackupError, Result};
-use mail::time::rfc3339_millis;
+use mail_core::time::rfc3339_millis;
 use model::directory::inventory::departure;
 use model::directory::row::AccountRow;
 use model::directory::{holders, links};

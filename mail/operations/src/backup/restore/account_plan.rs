@@ -5,14 +5,14 @@ use super::point::Findings;
 use super::replay::{Locations, Replay};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
-use mail::undelete::is_snoozed_folder;
+use mail_flow::undelete::is_snoozed_folder;
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::{row, view};
 use model::{AccountId, BodyHash, FolderId, Read, Txn, codec, key};
-use protocols::jmap::retention::choice;
-use protocols::jmap::{reminder, snooze};
+use protocols_base::retention::choice;
+use protocols_jmap::{reminder, snooze};
 use std::collections::BTreeSet;
 use storage::rows::Scratch;
 use storage::snapshot::scan;
@@ -179,7 +179,7 @@ impl Plan {
                 sound += 1;
             } else {
                 self.lost.put(&message.hash.0, &[]);
-                let received = mail::time::rfc3339(message.internal_date.max(0) as u64 * 1000);
+                let received = mail_core::time::rfc3339(message.internal_date.max(0) as u64 * 1000);
                 let id = EmailId::of(&message.hash);
                 findings.problems.add(format!("message {id} of {received} in {} is lost", folder.name));
             }

@@ -8,16 +8,16 @@ use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{Location, PackReader};
 use crate::limits::dav::STALE_PLANS_MAX;
 use bytes::Bytes;
-use mail::accounts::Account;
-use mail::quota::usage_of;
+use mail_core::accounts::Account;
+use mail_core::quota::usage_of;
 use model::directory::quota::{Quota, Usage};
 use model::limits::{OBJECT_BYTES_PER_ENTRY_MAX, RESOURCES_PER_ENTRY_MAX};
 use model::mailbox::dav::{self, Condition, Resource, ResourceAction, ResourceChange, Stored, Transaction};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges};
 use model::{AccountId, BodyHash, GroupId, Read, hex};
-use protocols::imap::store::StoreError;
-use protocols::limits::contacts::VCARD_BYTES_PER_STEP;
+use protocols_base::store::StoreError;
+use protocols_jmap::limits::contacts::VCARD_BYTES_PER_STEP;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An account in some rows.

@@ -3,8 +3,8 @@
 use super::account_end::End;
 use super::account_plan::Saved;
 use crate::backup::error::Result;
-use mail::directory::Directory;
-use mail::scripts::targets;
+use mail_core::directory::Directory;
+use mail_flow::scripts::targets;
 use model::{AccountId, Read};
 use std::collections::BTreeSet;
 

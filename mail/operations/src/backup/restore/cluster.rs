@@ -6,9 +6,9 @@ use super::replay::{Replay, describe, each_body};
 use crate::backup::error::{BackupError, Problems, Result, unless_damaged};
 use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
 use cluster::Clock;
-use mail::backup_settings::{Settings, State};
-use mail::time::rfc3339;
 use mail_api::admin::{BackupTarget, RestoreReport};
+use mail_core::backup_settings::{Settings, State};
+use mail_core::time::rfc3339;
 use model::directory::view;
 use model::queue::{self, HELD};
 use model::{GroupId, Outcome, Read, Touch, Txn, UnixMillis, codec};
@@ -79,7 +79,7 @@ fn hold_queue(rows: &mut dyn Txn, point: &mut RestorePoint, now: UnixMillis) -> 
                 .notes
                 .add(format!("queued message {id} was scheduled for {at}; releasing it sends it at once"));
         }
-        if row.next_attempt_at == HELD && mail::hold_reason::HoldReason::of(&row).is_none() {
+        if row.next_attempt_at == HELD && mail_core::hold_reason::HoldReason::of(&row).is_none() {
             point.findings.notes.add(format!("queued message {id} was on hold already; releasing the queue sends it"));
         }
         model::backup::hold(rows, id)?;

@@ -4,8 +4,8 @@
 use super::point::RestorePoint;
 use crate::backup::error::{Result, unless_damaged};
 use crate::backup::format::Repository;
-use mail::auth::api_tokens::TokenRow;
-use mail::auth::passwords::credential::is_renewed;
+use mail_logins::auth::api_tokens::TokenRow;
+use mail_logins::auth::passwords::credential::is_renewed;
 use model::directory::access::{self, AccessCommand, AccessKind, AccessRow, SecondFactor};
 use model::directory::forward::{self, Forward};
 use model::directory::row::{AccountRow, Credentials, key};
@@ -121,7 +121,7 @@ fn of_account(
 
 /// Nobody has its secret, so no password is enough, also none that a login source accepts.
 fn unknown_factor() -> SecondFactor {
-    SecondFactor { secret: mail::ids::random::<20>().to_vec(), last_step: 0, recovery: Vec::new() }
+    SecondFactor { secret: mail_core::ids::random::<20>().to_vec(), last_step: 0, recovery: Vec::new() }
 }
 
 /// A login replaces an imported hash, and a login source takes the password away, without any change by its owner.

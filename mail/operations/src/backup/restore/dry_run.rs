@@ -1,7 +1,7 @@
 //! Takes the changes of a dry run in place of the cluster, so that its caller can tell their effects.
 
-use mail::directory::Directory;
-use mail::undelete::ActingObject;
+use mail_core::directory::Directory;
+use mail_flow::undelete::ActingObject;
 use model::directory::DirectoryCommand;
 use model::{AccountId, Read, ReadError, Reply, UnixMillis};
 

@@ -4,8 +4,8 @@ use super::replay::{Cutoff, Replay};
 use crate::backup::error::{BackupError, Problems, Result};
 use crate::backup::format::{Chain, Checkpoint, Generation, History, Kind, Repository};
 use crate::limits::backup::{CLOCK_SKEW_MS, KEEP_S, SNAPSHOT_EVERY_S};
-use mail::time::rfc3339_millis;
 use mail_api::admin::{RestoreOptions, RestoreReport};
+use mail_core::time::rfc3339_millis;
 use model::{GroupId, UnixMillis};
 use std::ops::ControlFlow;
 

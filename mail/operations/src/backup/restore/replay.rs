@@ -3,7 +3,7 @@
 use crate::backup::error::Result;
 use crate::backup::format::{Catalog, Chain, GroupObjects, Kind, Location, Manifest, Name, Repository, Rows, Segment};
 use crate::limits::backup::SEGMENTS_PER_SNAPSHOT_MAX;
-use mail::time::is_far_ahead;
+use mail_core::time::is_far_ahead;
 use model::backup::{PROJECTED_TABLES, body_of, touch_of};
 use model::mailbox::row;
 use model::queue::QueueCommand;

@@ -12,8 +12,8 @@ use crate::limits::backup::{SEGMENT_BYTES_MAX, SEGMENTS_PER_SNAPSHOT_MAX, SNAPSH
 use cluster::runtime::blocking_with;
 use cluster::{Bodies, Clock, Export};
 use faults::Fault;
-use mail::runner::JobHandle;
-use mail::time::is_far_ahead;
+use mail_core::runner::JobHandle;
+use mail_core::time::is_far_ahead;
 use model::UnixMillis;
 use std::collections::BTreeSet;
 use tokio::sync::Mutex;

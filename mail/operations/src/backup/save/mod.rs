@@ -10,7 +10,7 @@ pub use supervisor::supervise;
 use super::error::{BackupError, Result, unless_damaged};
 use super::format::Repository;
 use super::service::Backup;
-use mail::backup_settings::Settings;
+use mail_core::backup_settings::Settings;
 use tokio_util::sync::DropGuard;
 
 /// What the jobs share while the settings stay the same.

@@ -15,11 +15,11 @@ use crate::limits::backup::{
 };
 use cluster::DirectoryState;
 use cluster::runtime::{Instant, beat, blocking_with, sleep, spawn};
-use mail::backup_settings::{Settings, State};
-use mail::peer_messages::Broadcast;
-use mail::replication::format::active_format;
-use mail::runner::{JobHandle, Runner, Scope};
-use mail::time::is_far_ahead;
+use mail_core::backup_settings::{Settings, State};
+use mail_core::peer_messages::Broadcast;
+use mail_core::replication::format::active_format;
+use mail_core::runner::{JobHandle, Runner, Scope};
+use mail_core::time::is_far_ahead;
 use model::codec;
 use model::mailbox::retained;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! The mailbox actors that run, and their supervisor. One that fails is forgotten; the next change starts a new one.
 
 use super::{Arguments, MailboxActor, Message};
-use mail::accounts::{Account, Proposer};
+use mail_core::accounts::{Account, Proposer};
 use model::AccountId;
 use parking_lot::Mutex;
 use ractor::{

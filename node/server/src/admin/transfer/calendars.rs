@@ -3,20 +3,20 @@
 use crate::limits::TRANSFER_EVENT_BYTES_MAX;
 use bytes::Bytes;
 use futures::FutureExt;
-use mail::accounts::Account;
-use mail::dav;
-use mail::mailbox::Mailboxes;
 use mail_api::admin::{
     AddressBookItem, AdminError, CalendarFile, CollectionKind, EventItem, ResourceItem, ResourceOutcome, TransferReply,
 };
+use mail_core::accounts::Account;
+use mail_flow::dav;
+use mail_mailbox::Mailboxes;
 use mail_operations::admin::{dav_service, from_dav};
 use model::limits::RESOURCES_PER_ENTRY_MAX;
 use model::mailbox::dav::{members, resource};
 use model::mailbox::journal::Kind;
 use model::{AccountId, Read, ReadError};
-use protocols::dav::import::{self, Batch, Ensured, Imported, Item, Wanted};
-use protocols::dav::{Collection, Element, Service, collection};
-use protocols::ical::content::as_text;
+use protocols_dav::import::{self, Batch, Ensured, Imported, Item, Wanted};
+use protocols_dav::{Collection, Element, Service, collection};
+use protocols_ical::content::as_text;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt};
 

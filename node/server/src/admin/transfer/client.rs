@@ -8,7 +8,7 @@ use mail_api::admin::{
     CollectionKind, FirstFoldersChunk, FolderItem, ImportFact, Labels, MessageItem, ResourceItem, TransferReply,
     TransferRequest, command,
 };
-use protocols::dav::import::Item;
+use protocols_dav::import::Item;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;

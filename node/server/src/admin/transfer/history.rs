@@ -2,13 +2,13 @@
 //! interprets it, but the node writes it, since a command line that is killed never learns what was stored.
 
 use crate::limits::IMPORT_FACTS_PER_CHUNK;
-use mail::accounts::Account;
-use mail::mailbox::{LeaseTerm, Mailboxes};
 use mail_api::admin::ImportFact;
+use mail_core::accounts::Account;
+use mail_mailbox::{LeaseTerm, Mailboxes};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::{AccountId, Read, ReadError, codec};
-use protocols::imap::store::StoreError;
+use protocols_base::store::StoreError;
 
 /// The chunk with this number; empty if there is none.
 pub fn read(from: &dyn Read, account: AccountId, number: u32) -> Result<Vec<ImportFact>, ReadError> {

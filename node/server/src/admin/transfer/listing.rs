@@ -1,8 +1,8 @@
 //! The listings of a transfer, as work for a node that has the account's shard.
 
 use super::{calendars, history, personal, rows};
-use mail::delegation::Query;
 use mail_api::admin::TransferReply;
+use mail_core::delegation::Query;
 use model::{AccountId, FolderId, Read, ReadError};
 use serde::{Deserialize, Serialize};
 

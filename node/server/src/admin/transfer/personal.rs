@@ -3,19 +3,19 @@
 
 use super::server::in_words;
 use futures::FutureExt;
-use mail::accounts::Account;
-use mail::mailbox::Mailboxes;
-use mail::outbox::Outbox;
-use mail::scripts::AccountScripts;
 use mail_api::admin::{AdminError, TransferReply};
+use mail_core::accounts::Account;
+use mail_flow::outbox::Outbox;
+use mail_flow::scripts::AccountScripts;
+use mail_mailbox::Mailboxes;
 use model::limits::OBJECT_BYTES_MAX;
 use model::{AccountId, Feature, Read, ReadError};
-use protocols::StoreError;
-use protocols::jmap::contacts::export;
-use protocols::jmap::{Capability, Request, ids};
-use protocols::limits::jmap::REQUEST_BYTES_MAX;
-use protocols::managesieve::{ScriptError, Scripts};
-use protocols::script_name::script_name;
+use protocols_base::script_name::script_name;
+use protocols_base::store::StoreError;
+use protocols_imap::managesieve::{ScriptError, Scripts};
+use protocols_jmap::contacts::export;
+use protocols_jmap::limits::jmap::REQUEST_BYTES_MAX;
+use protocols_jmap::{Capability, Request, ids};
 use serde_json::{Map, Value, json};
 
 const METHODS: [&str; 4] = ["AddressBook/get", "ContactCard/set", "Identity/get", "Identity/set"];
@@ -39,7 +39,7 @@ pub async fn call(
     let using = Vec::from_iter(using.into_iter().chain(is_for_masks.then(|| Capability::MaskedEmail.uri().to_owned())));
     let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] }).to_string();
     let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
-    let exchange = mail::jmap::exchange(mailboxes, owner, None, outbox, request).await.map_err(in_words)?;
+    let exchange = mail_access::jmap::exchange(mailboxes, owner, None, outbox, request).await.map_err(in_words)?;
     Ok(TransferReply::Jmap(exchange.response("").to_string()))
 }
 

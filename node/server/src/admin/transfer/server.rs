@@ -6,21 +6,22 @@ use super::listing::{BookListing, Listing, Of};
 use super::{END, GIVEN_UP, calendars, history, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{IMPORT_FACTS_PER_CHUNK, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
-use mail::accounts::Account;
-use mail::delegation::Kinds;
-use mail::directory::Directory;
-use mail::mailbox::first_folders::{FolderKey, Recorder};
-use mail::mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mailboxes};
-use mail::outbox::Outbox;
-use mail::replication::format::supports;
-use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, ImportFact, Labels, TransferReply, TransferRequest, command};
+use mail_core::accounts::Account;
+use mail_core::delegation::Kinds;
+use mail_core::directory::Directory;
+use mail_core::replication::format::supports;
+use mail_flow::outbox::Outbox;
+use mail_flow::scripts::AccountScripts;
+use mail_mailbox::import::first_folders::{FolderKey, Recorder};
+use mail_mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mailboxes};
 use mail_operations::admin::unreadable;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
 use model::{BodyHash, Feature, Flags, FolderId, Reply, Uid, UidSet};
-use protocols::imap::store::{FlagNames, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::FlagNames;
 use std::io;
 use std::os::fd::AsFd;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
@@ -283,9 +284,13 @@ impl Session {
                 self.change(MailboxCommand::Adopt { account, adoption }).await
             }
             TransferRequest::KeepPop3Ids { folder, uidvalidity, ids } => {
-                let kept =
-                    mail::pop3::keep_pop3_ids(&self.mailboxes, &self.owner, (FolderId(folder), uidvalidity), &ids)
-                        .await;
+                let kept = mail_access::pop3::keep_pop3_ids(
+                    &self.mailboxes,
+                    &self.owner,
+                    (FolderId(folder), uidvalidity),
+                    &ids,
+                )
+                .await;
                 kept.map(|()| TransferReply::Done)
             }
             TransferRequest::FirstFolders { after } => self.list(Of::FirstFolders { after }).await,

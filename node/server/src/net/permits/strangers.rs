@@ -2,7 +2,7 @@
 
 use super::{PoolBounds, Refused};
 use crate::limits::sessions::{CONNECTIONS_COUNTED_MAX, CONNECTIONS_RULE};
-use mail::auth::logins::{Counters, Key, address_of, network_of};
+use mail_logins::auth::logins::{Counters, Key, address_of, network_of};
 use std::collections::{BTreeSet, HashMap};
 use std::net::IpAddr;
 use tokio_util::sync::CancellationToken;

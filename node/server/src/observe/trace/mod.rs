@@ -12,7 +12,7 @@ pub use question::way;
 use super::journal::{Bounds, Journal};
 use crate::limits::{TRACE_BYTES_MAX, TRACE_LIFETIME, TRACE_SEGMENT_BYTES};
 use bytes::Bytes;
-use mail::peer_messages::Query;
+use mail_core::peer_messages::Query;
 use model::codec;
 use std::io;
 use std::path::{Path, PathBuf};

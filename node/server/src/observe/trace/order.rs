@@ -1,7 +1,7 @@
 //! The order in which a trace is shown. A message is accepted only when it is stored, so that event is recorded after
 //! those of its storing. A person expects it before them.
 
-use mail::trace::TraceEvent;
+use mail_core::trace::TraceEvent;
 use serde_json::{Map, Value};
 use std::collections::HashMap;
 

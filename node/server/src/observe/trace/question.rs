@@ -7,8 +7,8 @@ use crate::limits::{TRACE_ANSWER_BYTES_MAX, TRACED_MESSAGES_MAX, TRACED_REFUSALS
 use crate::observe::journal::lines;
 use cluster::Cluster;
 use futures::future::join;
-use mail::peer_messages::Query;
-use mail::trace::Subject;
+use mail_core::peer_messages::Query;
+use mail_core::trace::Subject;
 use model::{OperationId, codec};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

@@ -1,8 +1,8 @@
 //! Encryption of push messages for the client (RFC 8291), in one record of the encoding `aes128gcm` (RFC 8188). The push service
 //! between learns the length alone.
 
-use mail::ids;
-use protocols::jmap::push_subscription::Keys;
+use mail_core::ids;
+use protocols_jmap::push_subscription::Keys;
 use ring::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use ring::agreement::{ECDH_P256, EphemeralPrivateKey, UnparsedPublicKey, agree_ephemeral};
 use ring::error::Unspecified;

@@ -5,8 +5,8 @@ use super::recent::Recent;
 use crate::limits::{PUSH_KEY_WAIT, PUSH_TOKEN_REUSE_SECONDS, PUSH_TOKEN_SECONDS};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use mail::auth::passwords::Writer;
-use mail::directory::Directory;
+use mail_core::directory::Directory;
+use mail_logins::auth::passwords::Writer;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use parking_lot::Mutex;
@@ -105,7 +105,7 @@ fn parse(setting: &str) -> Option<Pair> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail::directory::DirectorySource;
+    use mail_core::directory::DirectorySource;
     use model::directory::apply;
     use model::memory::MemoryTxn;
     use model::{Outcome, Read, ReadError};

@@ -1,4 +1,4 @@
-//! Messages to push services (RFC 8030), for `mail::jmap::push`.
+//! Messages to push services (RFC 8030), for `mail_access::jmap::push`.
 //!
 //! ```text
 //! service → http_client: addresses that may be connected to → encryption, key → http_client: request

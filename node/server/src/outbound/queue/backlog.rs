@@ -4,8 +4,8 @@
 
 use crate::limits::{QUEUE_COUNT_INTERVAL, QUEUE_COUNT_TIME_PART};
 use cluster::Cluster;
-use mail::queue::Worker;
-use mail::runner::JobHandle;
+use mail_core::runner::JobHandle;
+use mail_flow::queue::Worker;
 use model::queue::view::{self, Backlog};
 use model::{GroupId, ReadError, UnixMillis};
 use std::sync::Arc;

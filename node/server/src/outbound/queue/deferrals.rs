@@ -2,12 +2,12 @@
 //! bounce would blame the message and could not be undone, so such mail waits, with a reply that names the cause.
 
 use super::smtp_client::Conversation;
-use mail::delivery::bounded;
-use mail::hold_reason::RelayFault;
-use mail::queue::NextHop;
-use mail::spam::outgoing::is_about_recipient;
-use protocols::smtp::client::{Outcome, Report, Stage};
-use protocols::smtp::{EnhancedCode, Reply};
+use mail_core::hold_reason::RelayFault;
+use mail_flow::delivery::bounded;
+use mail_flow::queue::NextHop;
+use mail_junk::spam::outgoing::is_about_recipient;
+use protocols_smtp::client::{Outcome, Report, Stage};
+use protocols_smtp::{EnhancedCode, Reply};
 
 /// A host that refuses plain text after TLS has failed probably demands TLS. Hosts say that in many ways, and none
 /// names the cause. A refusal that may be about the recipient stays final, and only gets the cause.

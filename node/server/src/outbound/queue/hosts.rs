@@ -3,8 +3,8 @@
 
 use super::route::NextHost;
 use crate::limits::{SESSIONS_PER_HOST, SILENT_HOST_WAIT, SILENT_HOSTS_MAX};
-use mail::limits::queue::TURN_PATIENCE;
-use mail::queue::result::Obstacle;
+use mail_flow::limits::queue::TURN_PATIENCE;
+use mail_flow::queue::result::Obstacle;
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use super::route::NextHost;
 use super::smtp_client::OpenSession;
 use crate::limits::{IDLE_SESSION_LIFETIME, IDLE_SESSIONS_MAX};
 use futures::future::join_all;
-use mail::queue::result::Obstacle;
+use mail_flow::queue::result::Obstacle;
 use parking_lot::Mutex;
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
-//! The edge of the mail queue (`mail::queue`): its actors, and mail to other servers.
+//! The edge of the mail queue (`mail_flow::queue`): its actors, and mail to other servers.
 //!
 //! ```text
-//! supervisor → shard → mail::queue → sender → route, sts → tls_policy → idle, hosts → connection → smtp_client → sessions (counts for reports)
+//! supervisor → shard → mail_flow::queue → sender → route, sts → tls_policy → idle, hosts → connection → smtp_client → sessions (counts for reports)
 //! ```
 
 mod backlog;

@@ -1,18 +1,18 @@
 //! Asks a next hop whether it accepts a recipient, over the connection that a delivery would make. It bypasses the
-//! sessions and places of deliveries; `mail::queue::Callout` bounds how many run.
+//! sessions and places of deliveries; `mail_flow::queue::Callout` bounds how many run.
 
 use super::sender::{Errand, Sender};
 use super::smtp_client::{Conversation, Purpose};
 use super::tls_policy::Demand;
 use crate::limits::MX_HOSTS_MAX;
 use futures::FutureExt as _;
-use mail::delivery::bounded;
-use mail::hold_reason::RelayFault;
-use mail::limits::callout::{CALLOUT_ADDRESS_TIMEOUT, CALLOUT_QUIT_TIMEOUT};
-use mail::queue::{NextHop, Probed};
-use protocols::address::Address;
-use protocols::smtp::Reply;
-use protocols::smtp::client::{Outcome, Stage};
+use mail_core::hold_reason::RelayFault;
+use mail_flow::delivery::bounded;
+use mail_flow::limits::callout::{CALLOUT_ADDRESS_TIMEOUT, CALLOUT_QUIT_TIMEOUT};
+use mail_flow::queue::{NextHop, Probed};
+use protocols_base::address::Address;
+use protocols_smtp::Reply;
+use protocols_smtp::client::{Outcome, Stage};
 use tokio::time::{Instant, timeout, timeout_at};
 
 /// The first host that gets as far as RCPT decides. A worse MX host may be a backup that accepts everybody.

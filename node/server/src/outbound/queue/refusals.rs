@@ -2,11 +2,11 @@
 //! that has blocked the node's address. Users see such refusals as bounces; the operator gets a finding.
 
 use super::route::NextHost;
-use mail::directory::routing::Relay;
-use mail::health::{Block, Service, Streaks};
-use mail::queue::result::{RecipientResult, Verdict};
-use mail::spam::outgoing::{is_about_recipient, names_ip_address};
-use protocols::smtp::{EnhancedCode, Reply};
+use mail_core::directory::routing::Relay;
+use mail_core::health::{Block, Service, Streaks};
+use mail_flow::queue::result::{RecipientResult, Verdict};
+use mail_junk::spam::outgoing::{is_about_recipient, names_ip_address};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::net::IpAddr;
 
 /// Counts the results of one attempt at a relay.

@@ -6,14 +6,14 @@ use super::sources::Families;
 use super::tls_policy::{Demand, Records};
 use crate::dns::{Dns, DnsError, Exchange};
 use crate::limits::HOST_ADDRESSES_MAX;
-use mail::directory::routing::Endpoint;
-use mail::hold_reason::RelayFault;
-use mail::ids;
-use mail::live::Live;
-use mail::queue::NextHop;
-use mail::queue::result::Obstacle;
-use protocols::authentication::{Answer, Question};
-use protocols::tlsa::TlsaRecords;
+use cluster::live::Live;
+use mail_core::directory::routing::Endpoint;
+use mail_core::hold_reason::RelayFault;
+use mail_core::ids;
+use mail_flow::queue::NextHop;
+use mail_flow::queue::result::Obstacle;
+use protocols_auth::authentication::{Answer, Question};
+use protocols_auth::tlsa::TlsaRecords;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
@@ -245,7 +245,7 @@ fn take_turns(addresses: Vec<IpAddr>) -> Vec<IpAddr> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail::queue::result::Verdict;
+    use mail_flow::queue::result::Verdict;
 
     fn exchange(host: &str, preference: u16) -> Exchange {
         Exchange { host: host.into(), preference, is_signed: false }

@@ -3,10 +3,10 @@
 use super::smtp_client::Conversation;
 use super::tls_fault::TlsFault;
 use super::tls_policy::Demand;
-use mail::reports::Counts;
-use protocols::mta_sts::{self, Mode};
-use protocols::reports::tls::{Failure, Fault, Policy, PolicyKind};
-use protocols::smtp::client::{Outcome, Stage};
+use mail_flow::reports::Counts;
+use protocols_auth::mta_sts::{self, Mode};
+use protocols_auth::reports::tls::{Failure, Fault, Policy, PolicyKind};
+use protocols_smtp::client::{Outcome, Stage};
 use std::net::IpAddr;
 
 /// The sessions of one message with the hosts of a domain.

@@ -7,14 +7,14 @@ use super::tls_fault::TlsFault;
 use super::tls_policy::Demand;
 use crate::limits::{SESSION_AGE_MAX, TRANSACTIONS_PER_SESSION_MAX};
 use futures::FutureExt as _;
-use mail::directory::routing::Relay;
-use mail::queue::parcel::{Content, Parcel};
-use protocols::address::Address;
-use protocols::limits::smtp::CLIENT_QUIT_TIMEOUT;
-use protocols::smtp::client::{
+use mail_core::directory::routing::Relay;
+use mail_flow::queue::parcel::{Content, Parcel};
+use protocols_base::address::Address;
+use protocols_smtp::client::{
     Client, CloseReason, Config, Credentials, Event, Message, Outcome, Report, Stage, TlsPolicy,
 };
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols_smtp::limits::smtp::CLIENT_QUIT_TIMEOUT;
+use protocols_smtp::{EnhancedCode, Reply};
 use std::io;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::{Instant, timeout, timeout_at};

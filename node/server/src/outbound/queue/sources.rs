@@ -3,9 +3,9 @@
 
 use bytes::Bytes;
 use cluster::Cluster;
-use mail::peer_messages::Query;
+use mail_core::peer_messages::Query;
 use model::codec;
-use protocols::smtp::client::Outcome;
+use protocols_smtp::client::Outcome;
 use std::net::{IpAddr, Ipv6Addr};
 
 /// What refusals without a specific status code say when they concern the client's address.
@@ -92,8 +92,8 @@ pub async fn of_all_nodes(cluster: &Cluster, hostname: &str, sources: &[IpAddr])
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::smtp::client::{Report, Stage};
-    use protocols::smtp::{EnhancedCode, Reply};
+    use protocols_smtp::client::{Report, Stage};
+    use protocols_smtp::{EnhancedCode, Reply};
 
     #[test]
     fn refusals_of_the_address_are_told_from_those_of_the_message() {

@@ -5,11 +5,11 @@
 use super::backlog;
 use crate::actors::children::{Children, remind};
 use crate::limits::QUEUE_STOP_TIMEOUT;
-use mail::limits::queue::QUEUE_TROUBLE_WAIT;
-use mail::queue::attempt::Cut;
-use mail::queue::shard::{Event, ShardQueue, ShardStart};
-use mail::queue::{Outside, Worker};
-use mail::runner::{Runner, Scope};
+use mail_core::runner::{Runner, Scope};
+use mail_flow::limits::queue::QUEUE_TROUBLE_WAIT;
+use mail_flow::queue::attempt::Cut;
+use mail_flow::queue::shard::{Event, ShardQueue, ShardStart};
+use mail_flow::queue::{Outside, Worker};
 use model::GroupId;
 use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
 use std::sync::Arc;

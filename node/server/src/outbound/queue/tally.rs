@@ -3,9 +3,9 @@
 use super::route::NextHost;
 use super::smtp_client::Conversation;
 use super::sources::concerns_ipv6_address;
-use mail::delivery::bounded;
-use mail::queue::result::{Obstacle, Protection, RecipientResult, Verdict};
-use protocols::smtp::client::Outcome;
+use mail_flow::delivery::bounded;
+use mail_flow::queue::result::{Obstacle, Protection, RecipientResult, Verdict};
+use protocols_smtp::client::Outcome;
 use std::net::IpAddr;
 
 /// A conversation that came as far as deciding about a recipient.
@@ -100,7 +100,7 @@ fn result(host: &str, recipient: u32, outcome: Outcome, reports: bool) -> Recipi
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::smtp::client::{Report, Stage};
+    use protocols_smtp::client::{Report, Stage};
 
     #[test]
     fn one_host_to_try_later_outweighs_another_that_refuses() {
@@ -112,7 +112,7 @@ mod tests {
 
     fn said(code: u16) -> Outcome {
         let report =
-            Report { stage: Stage::Recipient, reply: protocols::smtp::Reply::plain(code, "x"), from_remote: true };
+            Report { stage: Stage::Recipient, reply: protocols_smtp::Reply::plain(code, "x"), from_remote: true };
         match code {
             250 => Outcome::Delivered(report.reply),
             400..=499 => Outcome::TryLater(report),

@@ -1,7 +1,7 @@
 //! What is wrong with the TLS of a host, as reports name it (RFC 8460 section 4.3).
 
 use crate::limits::REPORTED_REASON_BYTES_MAX;
-use protocols::reports::tls::Fault;
+use protocols_auth::reports::tls::Fault;
 use rustls::CertificateError;
 use std::fmt;
 use std::io;

@@ -1,13 +1,13 @@
 //! What the connection to a host must be before mail goes over it, and what came of it.
 
 use super::smtp_client::Conversation;
-use mail::delivery::bounded;
-use mail::directory::routing::RequiredTls;
-use mail::hold_reason::RelayFault;
-use mail::queue::result::{Obstacle, Protection};
-use protocols::smtp::client::{Report, TlsPolicy};
-use protocols::smtp::{EnhancedCode, Reply};
-use protocols::tlsa::TlsaRecords;
+use mail_core::directory::routing::RequiredTls;
+use mail_core::hold_reason::RelayFault;
+use mail_flow::delivery::bounded;
+use mail_flow::queue::result::{Obstacle, Protection};
+use protocols_auth::tlsa::TlsaRecords;
+use protocols_smtp::client::{Report, TlsPolicy};
+use protocols_smtp::{EnhancedCode, Reply};
 use std::sync::Arc;
 
 /// What must be shown.

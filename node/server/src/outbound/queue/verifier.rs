@@ -2,7 +2,7 @@
 //! host's TLSA records name (RFC 7672 section 3).
 
 use super::tls_policy::Records;
-use protocols::x509::public_key_info;
+use protocols_base::x509::public_key_info;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, verify_tls13_signature_with_raw_key};

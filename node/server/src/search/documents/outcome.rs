@@ -1,6 +1,6 @@
 //! How the extraction of a document has ended: the child's exit codes, and the counters on `/metrics`.
 
-use mail::metrics::Counter;
+use mail_core::metrics::Counter;
 use std::sync::LazyLock;
 
 /// See the module.

@@ -5,7 +5,7 @@ use super::Outcome;
 use super::child::READY;
 use crate::limits::documents::{CHUNK_BYTES, INPUT_BYTES_MAX, STOP_CHECK_INTERVAL, TIMEOUT};
 use documents::limits::TEXT_BYTES_MAX;
-use protocols::mime::ReadAt;
+use protocols_base::mime::ReadAt;
 use rustix::process::Signal;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::Shutdown;

@@ -1,7 +1,7 @@
 //! Clients that want more than there is room for: entries without end, messages that contain themselves.
 
 use crate::servers::harness::{Client, Node};
-use protocols::limits::imap::{APPEND_URLS_MAX, METADATA_ENTRIES_MAX};
+use protocols_imap::limits::imap::{APPEND_URLS_MAX, METADATA_ENTRIES_MAX};
 
 /// Sets entries of INBOX, as many as a command may name.
 async fn annotate(client: &mut Client, first: usize) -> String {

@@ -23,11 +23,11 @@ use crate::tls::Tls;
 use driver::Driver;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passwords::Passwords;
-use mail::imap::MailboxSession;
-use mail::mailbox::Mailboxes;
-use protocols::Limit;
-use protocols::imap::{Config, Session};
+use mail_access::imap::MailboxSession;
+use mail_logins::auth::passwords::Passwords;
+use mail_mailbox::Mailboxes;
+use protocols_base::store::Limit;
+use protocols_imap::{Config, Session};
 use std::sync::Arc;
 
 /// IMAP on one listener. Clones share everything.

@@ -1,11 +1,12 @@
 //! Sessions over real sockets on a real store.
 
 use crate::servers::harness::{Client, Node, PASSWORD, USER};
-use mail::imap::views;
-use mail::mailbox::parts::{Transfer, transfer};
+use mail_access::imap::views;
+use mail_mailbox::parts::{Transfer, transfer};
 use model::UidSet;
 use model::mailbox::view;
-use protocols::imap::store::{Copied, StoreError};
+use protocols_base::store::StoreError;
+use protocols_imap::store::Copied;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt};

@@ -9,11 +9,11 @@ use crate::tls::Tls;
 use driver::Driver;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passwords::Passwords;
-use mail::mailbox::Mailboxes;
-use protocols::Limit;
-use protocols::managesieve::{Config, Session};
-use protocols::sieve::extensions;
+use mail_logins::auth::passwords::Passwords;
+use mail_mailbox::Mailboxes;
+use protocols_base::store::Limit;
+use protocols_imap::managesieve::{Config, Session};
+use protocols_sieve::extensions;
 use std::sync::Arc;
 
 /// ManageSieve on one listener. Clones share everything.

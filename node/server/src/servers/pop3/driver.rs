@@ -6,16 +6,16 @@ use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, Transpo
 use crate::servers::sasl::Login;
 use crate::tls::Tls;
 use bytes::{Buf, BytesMut};
-use mail::auth::passwords::AuthError;
-use mail::directory::login_name;
-use mail::mailbox::Mailboxes;
-use mail::pop3::{Inbox, Octets};
+use mail_access::pop3::{Inbox, Octets};
+use mail_core::directory::login_name;
+use mail_logins::auth::passwords::AuthError;
+use mail_mailbox::Mailboxes;
 use model::UidSet;
-use protocols::imap::store::StoreError;
-use protocols::limits::pop3::IDLE_TIMEOUT;
-use protocols::pop3::{CloseReason, Event, Maildrop, Refusal, Retrieval, Session};
-use protocols::sasl::Denial;
-use protocols::sasl::exchange::Question;
+use protocols_base::sasl::Denial;
+use protocols_base::sasl::exchange::Question;
+use protocols_base::store::StoreError;
+use protocols_imap::limits::pop3::IDLE_TIMEOUT;
+use protocols_imap::pop3::{CloseReason, Event, Maildrop, Refusal, Retrieval, Session};
 use std::io;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -200,7 +200,7 @@ impl Driver {
             AuthError::Unavailable => Refusal::Unavailable,
         })?;
         let account = login_name(&owner.address);
-        let inbox = mail::pop3::open_inbox(&self.mailboxes, owner).await.map_err(refusal)?;
+        let inbox = mail_access::pop3::open_inbox(&self.mailboxes, owner).await.map_err(refusal)?;
         self.context.logged_in(&account).map_err(Refusal::TooManySessions)?;
         self.summary.user = Some(username.to_owned());
         Ok(self.inbox.insert(Box::new(inbox)).maildrop())

@@ -10,10 +10,10 @@ use crate::tls::Tls;
 use driver::Driver;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passwords::Passwords;
-use mail::mailbox::Mailboxes;
-use protocols::Limit;
-use protocols::pop3::{Config, Session};
+use mail_logins::auth::passwords::Passwords;
+use mail_mailbox::Mailboxes;
+use protocols_base::store::Limit;
+use protocols_imap::pop3::{Config, Session};
 use std::sync::Arc;
 
 /// POP3 on one listener. Clones share everything.

@@ -1,7 +1,7 @@
 //! Sessions over real sockets on a real store.
 
 use crate::servers::harness::{Node, PASSWORD, USER};
-use protocols::limits::pop3::IDLE_TIMEOUT;
+use protocols_imap::limits::pop3::IDLE_TIMEOUT;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep};

@@ -1,5 +1,5 @@
 //! SMTP, submission and LMTP on sockets: a driver per connection around the sans-io machine of `protocols`.
-//! `mail::inbound` decides on senders, recipients and messages, and delivers them.
+//! `mail_flow::inbound` decides on senders, recipients and messages, and delivers them.
 
 mod pace;
 mod session;
@@ -7,14 +7,14 @@ mod session;
 use crate::config::FilterAddress;
 use crate::net::{Connection, Pool, Protocol, Refused, SessionContext, SessionSummary};
 use crate::tls::Tls;
+use cluster::live::Live;
 use futures::future::BoxFuture;
-use mail::auth::passwords::Passwords;
-use mail::ids;
-use mail::inbound::{Client, Inbound};
-use mail::live::Live;
-use mail::trace::{REFUSED, TraceEvent};
-use protocols::Limit;
-use protocols::smtp::server::Service;
+use mail_core::ids;
+use mail_core::trace::{REFUSED, TraceEvent};
+use mail_flow::inbound::{Client, Inbound};
+use mail_logins::auth::passwords::Passwords;
+use protocols_base::store::Limit;
+use protocols_smtp::server::Service;
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ pub struct SmtpServices {
     /// Content filters that are asked about mail of other hosts and of users.
     pub filters: Vec<Arc<FilterAddress>>,
     /// Counts their failures.
-    pub streaks: mail::health::Streaks,
+    pub streaks: mail_core::health::Streaks,
     /// Hears of mail from strangers.
     pub container_gateway: crate::doctor::ContainerGateway,
     /// Announced by SIZE (RFC 1870).

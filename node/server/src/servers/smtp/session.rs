@@ -9,19 +9,19 @@ use super::pace::Pace;
 use crate::limits::{SMTP_READ_BYTES, SMTP_WRITE_TIMEOUT};
 use crate::milter::{self, Filters};
 use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, TlsInfo as Negotiated};
-use mail::accounts::Account;
-use mail::auth::logins::Attempt;
-use mail::auth::passwords::Grant;
-use mail::ids;
-use mail::inbound::{Client, ContentFilter as _, InboundSession};
-use mail::ip::is_public;
-use mail::metrics::Refusal;
-use protocols::limits::smtp::SERVER_TIMEOUT;
-use protocols::sasl::Mechanism;
-use protocols::smtp::server::{
+use mail_core::accounts::Account;
+use mail_core::ids;
+use mail_core::ip::is_public;
+use mail_core::metrics::Refusal;
+use mail_flow::inbound::{Client, ContentFilter as _, InboundSession};
+use mail_logins::auth::logins::Attempt;
+use mail_logins::auth::passwords::Grant;
+use protocols_base::sasl::Mechanism;
+use protocols_smtp::limits::smtp::SERVER_TIMEOUT;
+use protocols_smtp::server::{
     AuthMaterial, CloseReason, Config, Event, Fact, NotAwaited, Server, Service, Tls, Verdict,
 };
-use protocols::smtp::{EnhancedCode, Envelope, Mail, Reply, TlsInfo};
+use protocols_smtp::{EnhancedCode, Envelope, Mail, Reply, TlsInfo};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,7 +5,7 @@ use super::entry::{Dn, Entry};
 use super::schema::{Schema, equals};
 use super::session::Session;
 use ldap3::ldap_escape;
-use mail::sources::Group;
+use mail_logins::sources::Group;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io;
 

@@ -24,8 +24,8 @@ use crate::limits::ldap::{
 use cluster::Clock;
 use futures::FutureExt;
 use futures::future::join_all;
-use mail::sources::{Authenticated, Listing, LoginSource, Pending, Proof, SourceError, Steps, User, time_limit};
 use mail_api::admin::{LdapOptions, Source};
+use mail_logins::sources::{Authenticated, Listing, LoginSource, Pending, Proof, SourceError, Steps, User, time_limit};
 use requests::Request;
 use schema::Schema;
 use server::{Dialer, Server};

@@ -6,7 +6,7 @@ use super::groups::{self, Groups};
 use super::schema::Schema;
 use super::session::Session;
 use super::{id, unavailable, user};
-use mail::sources::{Listing, SourceError, Steps, User};
+use mail_logins::sources::{Listing, SourceError, Steps, User};
 use model::UnixMillis;
 use std::collections::HashSet;
 use std::sync::Arc;

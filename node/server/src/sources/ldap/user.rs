@@ -6,7 +6,7 @@ use super::response::{code, describe};
 use super::schema::{Schema, equals};
 use chrono::DateTime;
 use ldap3::LdapResult;
-use mail::sources::{SourceError, User};
+use mail_logins::sources::{SourceError, User};
 use model::UnixMillis;
 use std::slice;
 

@@ -2,7 +2,7 @@
 
 use super::claims::{Claims, require};
 use super::provider::Provider;
-use mail::sources::{Authenticated, SourceError, User};
+use mail_logins::sources::{Authenticated, SourceError, User};
 
 pub async fn check(provider: &Provider, token: &str) -> Result<Authenticated, SourceError> {
     require(!token.is_empty() && token.bytes().all(|byte| byte.is_ascii_graphic()), "the token is malformed")?;

@@ -4,8 +4,8 @@ use super::http::quoted;
 use super::options::quirk_google;
 use crate::limits::oidc::{CLOCK_SKEW_SECONDS, FRESH_LOGIN_SECONDS, SUBJECT_BYTES_MAX};
 use jsonwebtoken::{AlgorithmFamily, Header};
-use mail::sources::{Flow, SourceError, User};
 use mail_api::admin::OidcOptions;
+use mail_logins::sources::{Flow, SourceError, User};
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -7,7 +7,7 @@ use super::provider::Provider;
 use crate::limits::oidc::{FRESH_LOGIN_SECONDS, REFETCH_INTERVAL};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use mail::sources::{Authenticated, Flow, SourceError};
+use mail_logins::sources::{Authenticated, Flow, SourceError};
 use ring::digest::{SHA256, digest};
 use serde::Deserialize;
 use tokio::time::Instant;

@@ -4,7 +4,7 @@ use super::http::{Http, https_url, quoted};
 use super::keys::Keys;
 use super::options::WELL_KNOWN;
 use crate::limits::oidc::{KEYS_LIFETIME, KEYS_LIFETIME_IN_OUTAGE, OUTAGE_RETRY, REFETCH_INTERVAL};
-use mail::sources::{SourceError, Steps};
+use mail_logins::sources::{SourceError, Steps};
 use serde::Deserialize;
 use std::sync::Arc;
 use tokio::time::{Instant, sleep_until, timeout};

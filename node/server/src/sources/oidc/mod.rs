@@ -13,8 +13,8 @@ mod tests;
 
 use super::NodeConnector;
 use futures::FutureExt;
-use mail::sources::{Authenticated, Flow, LoginSource, Pending, Proof, SourceError, Steps, time_limit};
 use mail_api::admin::{OidcOptions, Source};
+use mail_logins::sources::{Authenticated, Flow, LoginSource, Pending, Proof, SourceError, Steps, time_limit};
 use provider::Provider;
 use std::sync::Arc;
 

@@ -7,8 +7,10 @@ mod wire;
 
 use crate::limits::pam::REQUEST_TIMEOUT;
 use futures::FutureExt;
-use mail::sources::{Authenticated, Group, Listing, LoginSource, Pending, Proof, SourceError, Steps, User, time_limit};
 use mail_api::admin::{PamOptions, Source};
+use mail_logins::sources::{
+    Authenticated, Group, Listing, LoginSource, Pending, Proof, SourceError, Steps, User, time_limit,
+};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 use super::helper;
 use super::wire::{self, Reply, Request};
 use crate::limits::pam::REPLY_BYTES_MAX;
-use mail::sources::Steps;
+use mail_logins::sources::Steps;
 use std::io;
 use std::os::fd::OwnedFd;
 use std::path::Path;

@@ -2,11 +2,11 @@
 //! clients keep theirs: VALARMs without an event around them.
 
 use crate::calendars::Access;
-use crate::jmap::error::SetError;
+use crate::error::SetError;
 use crate::jscalendar::{Viewer, alerts};
-use protocols_dav::dav::collection::{self, DEFAULT_ALARMS_WITH_TIME, DEFAULT_ALARMS_WITHOUT_TIME};
-use protocols_dav::dav::{Collection, Error, Name, Path, Service, User};
-use protocols_ical::ical::content::{Component, as_text};
+use protocols_dav::collection::{self, DEFAULT_ALARMS_WITH_TIME, DEFAULT_ALARMS_WITHOUT_TIME};
+use protocols_dav::{Collection, Error, Name, Path, Service, User};
+use protocols_ical::content::{Component, as_text};
 use serde_json::Value;
 
 pub const WITH_TIME: &str = "defaultAlertsWithTime";

@@ -2,8 +2,8 @@
 
 use super::{editor, events, object, shown};
 use crate::jscalendar::{find, show_extensions};
-use protocols_ical::ical::recurrence::Budget;
-use protocols_ical::ical::zone::Zones;
+use protocols_ical::recurrence::Budget;
+use protocols_ical::zone::Zones;
 use serde_json::{Value, json};
 
 fn extension(name: &str, instances: &[&str], key: Option<&str>) -> Value {

@@ -2,12 +2,12 @@
 
 use super::{destroyed, edited, events, expanded, object};
 use crate::jscalendar::{Edited, Scope, occurrence_key, times};
-use protocols_ical::ical::content::as_text;
-use protocols_ical::ical::itip::add_zones;
-use protocols_ical::ical::recurrence::Occurrence;
-use protocols_ical::ical::recurrence::edit::Times;
-use protocols_ical::ical::time::{DAY_SECONDS, Form, Time, civil, seconds};
-use protocols_ical::ical::zone::Zones;
+use protocols_ical::content::as_text;
+use protocols_ical::itip::add_zones;
+use protocols_ical::recurrence::Occurrence;
+use protocols_ical::recurrence::edit::Times;
+use protocols_ical::time::{DAY_SECONDS, Form, Time, civil, seconds};
+use protocols_ical::zone::Zones;
 use serde_json::json;
 use std::ops::Range;
 

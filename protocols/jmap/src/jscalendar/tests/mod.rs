@@ -7,11 +7,11 @@ mod samples;
 mod series;
 
 use super::{Edited, Editor, Scope, Viewer, create, destroy, find, show, update};
-use crate::jmap::error::SetError;
-use protocols_ical::ical::object::Object;
-use protocols_ical::ical::recurrence::{Budget, Occurrence, occurrences};
-use protocols_ical::ical::time::Range;
-use protocols_ical::ical::zone::Zones;
+use crate::error::SetError;
+use protocols_ical::object::Object;
+use protocols_ical::recurrence::{Budget, Occurrence, occurrences};
+use protocols_ical::time::Range;
+use protocols_ical::zone::Zones;
 use serde_json::{Value, json};
 
 fn is_own(address: &str) -> bool {

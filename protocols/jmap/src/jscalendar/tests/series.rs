@@ -3,7 +3,7 @@
 use super::samples::{GOOGLE, OUTLOOK};
 use super::{assert_has, destroyed, each, edited, editor, events, lost, object, shown, updated};
 use crate::jscalendar::{Scope, destroy, short_id};
-use protocols_ical::ical::itip::{self, Author, History, Method};
+use protocols_ical::itip::{self, Author, History, Method};
 use serde_json::json;
 
 const FIRST: &str = "20270315T090000Z";

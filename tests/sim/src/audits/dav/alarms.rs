@@ -5,7 +5,7 @@ use super::resources::{CALENDAR, OWNER, draw, numbers, pause, put};
 use crate::sessions::dav_client::PATIENCE;
 use crate::sessions::jmap_client::JmapClient;
 use crate::world::World;
-use protocols::ical::time::format_utc;
+use protocols_ical::time::format_utc;
 use serde_json::json;
 use std::sync::Arc;
 

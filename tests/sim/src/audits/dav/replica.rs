@@ -5,7 +5,7 @@ use super::resources::{BOOK, CALENDAR, OTHER_CALENDAR, OWNER, pause};
 use crate::book::Replica;
 use crate::sessions::dav_client::Call;
 use crate::world::World;
-use protocols::dav::{Element, Name};
+use protocols_dav::{Element, Name};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

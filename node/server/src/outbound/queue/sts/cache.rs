@@ -2,7 +2,7 @@
 
 use crate::limits::POLICIES_BYTES_MAX;
 use model::UnixMillis;
-use protocols::mta_sts::{Policy, PolicyError};
+use protocols_auth::mta_sts::{Policy, PolicyError};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -14,12 +14,12 @@ use crate::limits::{
 };
 use cache::{Cache, Known};
 use cluster::Clock;
-use mail::peer_messages::Broadcast;
+use mail_core::peer_messages::Broadcast;
 use model::ReadError;
 use parking_lot::Mutex;
-use protocols::authentication::{Answer, Question};
-use protocols::mta_sts::{Mode, Policy, record_id};
-use protocols::reports::tls::Fault;
+use protocols_auth::authentication::{Answer, Question};
+use protocols_auth::mta_sts::{Mode, Policy, record_id};
+use protocols_auth::reports::tls::Fault;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::time::{Instant, timeout};

@@ -2,8 +2,8 @@
 
 use super::{CLOSE_TIMEOUT, Session};
 use crate::net::{SessionEnd, SessionSummary};
-use mail::metrics::{Counter, Refusal};
-use protocols::smtp::{EnhancedCode, Reply, server};
+use mail_core::metrics::{Counter, Refusal};
+use protocols_smtp::{EnhancedCode, Reply, server};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::timeout;
 

@@ -2,10 +2,10 @@
 
 use super::Session;
 use crate::net::SessionEnd;
-use mail::auth::logins::Client;
-use mail::auth::passwords::{AuthError, ScramStart};
-use protocols::sasl::{Failure, Mechanism, Password};
-use protocols::smtp::server::{Denial, NotAwaited, PasswordVerdict, ScramVerdict};
+use mail_logins::auth::logins::Client;
+use mail_logins::auth::passwords::{AuthError, ScramStart};
+use protocols_base::sasl::{Failure, Mechanism, Password};
+use protocols_smtp::server::{Denial, NotAwaited, PasswordVerdict, ScramVerdict};
 
 impl Session {
     fn client(&self, mechanism: Mechanism) -> Client {

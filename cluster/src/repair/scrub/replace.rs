@@ -1,0 +1,71 @@
+//! Replaces damaged replicas. An outvoted one takes a peer's state. Those of a rebuilt node are removed from the
+//! directory: as with any move, the leader then drops them, and the planner places new ones under new ids (C10).
+
+use super::compare::{Verdict, compare};
+use super::rpc::{Request, call};
+use crate::body_transfer::connected_first;
+use crate::limits::{REPLACE_POLL, REPLACE_TIMEOUT, REPLICA_GC_INTERVAL};
+use crate::node::context::NodeContext;
+use crate::raft::group::Group;
+use crate::replicas::SHARD_REPLICAS;
+use crate::runtime::{blocking, sleep, timeout};
+use model::directory::members::MemberCommand;
+use model::directory::view;
+use model::{Feature, GroupId, NodeId, Reply};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Has this node's replica replaced by the one on `source`, and checks the result.
+pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> Result<(), String> {
+    if !Feature::SickNodes.is_in(context.directory.active_format().await) {
+        return Err("replicas are replaced once all nodes are upgraded".into());
+    }
+    let history = context.group(group).ok_or("the replica was removed")?.context().history.clone();
+    history.outvote(source);
+    let is_busy = |held: Arc<Group>| held.replica().is_none() || history.fence().is_some();
+    let recovered = async {
+        while context.group(group).is_some_and(is_busy) {
+            sleep(REPLACE_POLL).await;
+        }
+    };
+    // A large shard takes longer, and the next scrub checks it.
+    timeout(REPLACE_TIMEOUT, recovered).await.map_err(|_| "the replacement has not finished yet")?;
+    match compare(context, group).await? {
+        Verdict::Agreed => Ok(()),
+        Verdict::Outvoted(_) | Verdict::Disputed => Err("its rows still differ".into()),
+    }
+}
+
+/// Removes the replicas of `node` up to the given ids from the directory. That of the directory goes last, so a node
+/// with a new one has nothing left to release.
+pub async fn release(context: &NodeContext, node: NodeId, replicas: &BTreeMap<GroupId, u64>) -> Result<(), String> {
+    let rows = context.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
+    let groups = blocking(move || view::groups(&rows)).await.map_err(|error| error.to_string())?;
+    for (group, row) in groups.map_err(|error| error.to_string())?.into_iter().rev() {
+        if !row.replicas.iter().any(|place| place.node == node && Some(&place.replica) <= replicas.get(&group)) {
+            continue;
+        }
+        if row.replicas.len() < SHARD_REPLICAS {
+            return Err(format!("{group} has too few other replicas"));
+        }
+        let command = MemberCommand::Place { group, revision: row.revision, add: None, remove: Some(node) };
+        if context.change_members(command).await.map_err(|error| error.to_string())? != Reply::Done {
+            return Err(format!("the placement of {group} is changing"));
+        }
+    }
+    Ok(())
+}
+
+/// After a rebuild: asks peers to release the replicas that this node has set aside, until one has done so.
+pub async fn release_lost(context: Arc<NodeContext>, replicas: BTreeMap<GroupId, u64>) {
+    let request = Request::Release(replicas);
+    loop {
+        for peer in connected_first(&context.transport) {
+            match call::<()>(&context, peer, &request, REPLACE_TIMEOUT).await {
+                Ok(()) => return tracing::info!("the former replicas of this node are released"),
+                Err(error) => tracing::info!(peer = peer.0, error, "former replicas not released yet, will retry"),
+            }
+        }
+        sleep(REPLICA_GC_INTERVAL).await;
+    }
+}

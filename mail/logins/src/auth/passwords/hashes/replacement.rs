@@ -1,0 +1,66 @@
+//! Puts our own credentials in the place of a foreign hash after a login that has shown the password. Works behind the
+//! login, which neither waits for it nor fails with it: what does not succeed is tried again at the next login.
+
+use crate::auth::passwords::Passwords;
+use crate::auth::passwords::credential::RENEWED_SALT_PREFIX;
+use model::directory::DirectoryCommand;
+use model::directory::row::AccountRow;
+use model::{Refusal, Reply};
+use parking_lot::Mutex;
+use protocols_base::sasl::Password;
+use std::collections::HashSet;
+
+/// The replacements of a node.
+#[derive(Default)]
+pub(in crate::auth::passwords) struct Replacements {
+    /// Addresses whose hash is being replaced: a client that opens many sessions at once costs one replacement. Bounded
+    /// by the sessions.
+    under_way: Mutex<HashSet<String>>,
+}
+
+impl Passwords {
+    /// Begins to replace the foreign hash of `row`, which `password` fits.
+    pub(in crate::auth::passwords) fn replace_foreign(&self, row: &AccountRow, password: &Password) {
+        let (address, expected) = (row.address.clone(), row.credentials.argon2.clone());
+        if !self.shared.replacements.under_way.lock().insert(address.clone()) {
+            return;
+        }
+        let (passwords, password) = (self.clone(), password.clone());
+        cluster::runtime::spawn(async move {
+            let scheme = expected.split_inclusive('}').next().unwrap_or_default().to_owned();
+            match passwords.replace_now(address.clone(), expected, password).await {
+                Ok(true) => tracing::info!(account = address, scheme, "imported password hash upgraded"),
+                Ok(false) => tracing::debug!(account = address, scheme, "imported password hash changed meanwhile"),
+                Err(error) => {
+                    tracing::warn!(
+                        account = address,
+                        scheme,
+                        error,
+                        "failed to upgrade an imported password hash, will retry"
+                    );
+                }
+            }
+            passwords.shared.replacements.under_way.lock().remove(&address);
+        });
+    }
+
+    /// How many replacements are under way.
+    #[cfg(test)]
+    pub(in crate::auth::passwords) fn replacing(&self) -> usize {
+        self.shared.replacements.under_way.lock().len()
+    }
+
+    async fn replace_now(&self, address: String, expected: String, password: Password) -> Result<bool, String> {
+        let derived = self.derive_salted(password.clone(), RENEWED_SALT_PREFIX).await;
+        let credentials = derived.map_err(|error| error.to_string())?;
+        let command = DirectoryCommand::ReplaceHash { address: address.clone(), expected, credentials };
+        match self.shared.writer.write(command).await? {
+            Reply::Done => {
+                self.keep_sha1_keys(&address, &password).await;
+                Ok(true)
+            }
+            Reply::Refused(Refusal::Stale | Refusal::NotFound) => Ok(false),
+            reply => Err(format!("unexpected reply: {reply:?}")),
+        }
+    }
+}
