@@ -8,10 +8,11 @@
 
   let { status, refresh }: { status: Status; refresh: () => Promise<void> } = $props();
   const first = untrack(() => status);
-  const isFixed = first.hostname_change === "fixed";
   const isUsable = first.hostname.includes(".") && !isMisdirected(first.domain, first.hostname);
-  const proposal = isFixed || isUsable ? first.hostname : `mail.${first.domain}`;
-  let hostname = $state(first.next_hostname ?? proposal);
+  let typed = $state(first.next_hostname ?? (isUsable ? first.hostname : `mail.${first.domain}`));
+  // A second node fixes the name, and may join while this step is open.
+  const isFixed = $derived(status.hostname_change === "fixed");
+  const hostname = $derived(isFixed ? status.hostname : typed);
   let addresses = $state(first.public_addresses.join(", "));
   let isSaved = $state(Boolean(first.next_hostname));
 
@@ -31,7 +32,7 @@
   <TextField
     label={t("hostname")}
     hint={t(isFixed ? "hostnameFixed" : "hostnameHint")}
-    bind:value={hostname}
+    bind:value={() => hostname, (value) => (typed = value)}
     readonly={isFixed}
     autocapitalize="none"
     spellcheck="false"
