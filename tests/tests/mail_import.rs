@@ -254,6 +254,39 @@ fn a_rerun_follows_a_renamed_folder_but_not_into_the_trash() {
 }
 
 #[test]
+fn a_deleted_folder_returns_only_with_new_mail_and_a_new_one_follows_its_parent() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    fs::create_dir_all(root.join("cur")).unwrap();
+    let add = |folder: &str, number: u32| {
+        let text = format!("Subject: {folder} {number}\n\n{}", "text\n".repeat(100_000));
+        write(&root, &format!(".{folder}/cur/{number}.host:2,S"), text);
+    };
+    let import = |flags: &[&str]| {
+        let command = [&["import", "maildir", "ann@example.org", root.to_str().unwrap()], flags].concat();
+        counts(&report(&node, &command).0)
+    };
+    ["Gone", "Old", "Proj"].into_iter().for_each(|folder| add(folder, 1));
+    assert_eq!(import(&[]), [3, 0, 0]);
+
+    let mut imap = log_in(&node, "ann@example.org");
+    for command in ["DELETE Gone", "RENAME Old Trash/Old", "RENAME Proj Clients"] {
+        imap.ok(command).unwrap();
+    }
+    let mut messages = |folders: [&str; 4]| {
+        folders.map(|folder| imap.ok(&format!("EXAMINE {folder}")).ok().and_then(|reply| reply.exists()))
+    };
+    add("Proj.New", 1);
+    assert_eq!(import(&["--keep-uids"]), [1, 3, 0]);
+    assert_eq!(messages(["Gone", "Old", "Proj", "Clients/New"]), [None, None, None, Some(1)]);
+
+    add("Gone", 2);
+    assert_eq!([import(&[]), import(&[])], [[1, 4, 0], [0, 5, 0]]);
+    assert_eq!(messages(["Gone", "Old", "Proj", "Clients/New"]), [Some(1), None, None, Some(1)]);
+    assert_eq!(import(&["--again"])[0], 1);
+}
+
+#[test]
 fn an_import_that_fills_the_quota_reports_what_it_has_stored() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

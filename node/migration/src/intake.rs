@@ -1,11 +1,12 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
 use super::line_ends::LineEnds;
-use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, follow, is_all_below_inbox, is_in_inbox};
-use super::names::{prefixed_targets, targets, was_prefix_kept};
+use super::names::{Target, assign_uses};
 use super::placements::Placements;
+use super::plan::plan;
 use super::progress::Progress;
-use super::record::{History, MboxStore, Record, Verdict, key_of, short};
+use super::record::{History, MboxStore, Record, Verdict, short};
+use super::renames::Earlier;
 use super::report::Report;
 use super::source::{Digest, Item, Offer, Role, Source, SourceFolder, Stop, Taken};
 use mail_api::admin::AdminError;
@@ -14,7 +15,6 @@ use mail_core::units;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use node_server::admin::{ClientError, FolderItem, FolderUse, TransferClient, TransferRequest};
 use node_server::limits::{IMPORT_READ_BYTES, IMPORT_SETTLED_BYTES, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT};
-use std::collections::HashSet;
 use std::io::{self, Read};
 use std::path::Path;
 use std::time::Instant;
@@ -22,17 +22,6 @@ use std::time::Instant;
 /// What is said of a message that cannot be here.
 pub fn too_large() -> String {
     format!("the message is larger than {}", units::size_text(MESSAGE_BYTES_MAX))
-}
-
-/// A folder as `--dry-run` shows it.
-#[derive(Debug, PartialEq, serde::Serialize)]
-pub struct Surveyed {
-    /// Its name in the mailbox.
-    pub folder: String,
-    /// Messages of the source.
-    pub messages: u64,
-    /// About how many bytes they have.
-    pub bytes: u64,
 }
 
 /// What an operator wants of an import.
@@ -44,67 +33,6 @@ pub struct Wishes {
     pub below: Option<String>,
     /// What an earlier run has brought comes again if it was deleted or cleared here, or moved at the source.
     pub again: bool,
-}
-
-/// Lists what the source has, also if the mailbox has it too.
-///
-/// # Errors
-/// When the source or the node is gone.
-pub fn survey(
-    source: &mut dyn Source,
-    node: &mut TransferClient,
-    wishes: &Wishes,
-    mut placements: Placements,
-    report: &mut Report,
-) -> Result<Vec<Surveyed>, Stop> {
-    let folders = source.folders(report)?;
-    let mut all = Vec::new();
-    let targets = plan(source, &folders, &node.folders()?, wishes, &mut placements, report);
-    for (at, target) in targets.into_iter().enumerate() {
-        let (messages, bytes) = source.totals(at, report)?;
-        all.push(Surveyed { folder: target.name, messages, bytes });
-    }
-    Ok(all)
-}
-
-/// Where each folder goes. Reports those that get another name.
-fn plan(
-    source: &dyn Source,
-    folders: &[SourceFolder],
-    here: &[FolderItem],
-    wishes: &Wishes,
-    placements: &mut Placements,
-    report: &mut Report,
-) -> Vec<Target> {
-    let below = wishes.below.as_deref();
-    // Releases up to 0.13 kept the prefix if the server had shared folders, and a rerun must continue where they began.
-    let keeps_prefix =
-        !source.may_prefix_inbox() || source.has_foreign_folders() && was_prefix_kept(folders, here, below);
-    let mut targets = if source.has_exact_names() {
-        exact_targets(folders, below)
-    } else if keeps_prefix {
-        prefixed_targets(folders, here, below)
-    } else {
-        targets(folders, here, below)
-    };
-    avoid_snoozed(&mut targets);
-    placements.restore(folders, here, &mut targets);
-
-    let has_prefix = !source.has_exact_names() && !keeps_prefix && is_all_below_inbox(folders);
-    if has_prefix && folders.iter().any(|folder| is_in_inbox(folder) && folder.levels.len() > 1) {
-        report.note("INBOX", "all folders of the user begin with this name; here they have no such prefix");
-    }
-    let mut noted = HashSet::new();
-    for (folder, target) in folders.iter().zip(&targets) {
-        let name = folder.levels.join("/");
-        let short =
-            name.split_once('/').filter(|_| has_prefix && is_in_inbox(folder)).map_or(name.as_str(), |(_, rest)| rest);
-        let expected = wishes.below.as_ref().map_or_else(|| short.to_owned(), |below| format!("{below}/{short}"));
-        if !expected.eq_ignore_ascii_case(&target.name) && noted.insert(name.clone()) {
-            report.note(name, format!("this folder is named {} here", target.name));
-        }
-    }
-    targets
 }
 
 /// An import under way.
@@ -121,11 +49,8 @@ pub struct Intake {
     /// The last bytes of the current message. A small one that is present already never goes to the node.
     unsent: Vec<u8>,
     kept_alive: Instant,
-    wishes: Wishes,
-    /// The folder that takes all others, by a wish or by the source.
-    below: Option<String>,
-    /// The names of all folders that this run is to fill.
-    planned: HashSet<String>,
+    pub(super) wishes: Wishes,
+    pub(super) earlier: Earlier,
     placements: Placements,
     uses: Vec<(String, FolderUse)>,
 }
@@ -153,8 +78,7 @@ impl Intake {
             unsent: Vec::new(),
             kept_alive: Instant::now(),
             wishes,
-            below: None,
-            planned: HashSet::new(),
+            earlier: Earlier::default(),
             placements: Placements::default(),
             uses: Vec::new(),
         }
@@ -207,12 +131,15 @@ impl Intake {
         self.record.open(&mut self.node, &here)?;
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
         self.placements.save();
-        self.below = self.wishes.below.as_deref().or(source.destination()).map(str::to_owned);
-        self.planned = targets.iter().map(|target| target.name.clone()).collect();
-        self.record.aim(&targets, &here, self.below.as_deref());
+
+        let below = self.wishes.below.as_deref().or(source.destination()).map(str::to_owned);
+        self.record.aim(&targets, &here, below.as_deref());
         if let Some(history) = &mut self.record.history {
             history.save(&mut self.node)?;
         }
+        let ids = folders.iter().zip(&targets).map(|(folder, it)| (it.name.clone(), self.record.filled(folder, it)));
+        self.earlier = Earlier { ids: ids.collect(), below };
+
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
@@ -235,16 +162,8 @@ impl Intake {
         at: usize,
         (folder, target): (&SourceFolder, &Target),
     ) -> Result<(), Stop> {
-        let Some(here) = self.destination(folder, target)? else {
-            let (messages, _) = source.totals(at, &mut self.report)?;
-            self.report.already_there += messages;
-            self.progress.advance(messages, 0);
-            return Ok(());
-        };
+        let Some(here) = self.destination(source, at, (folder, target))? else { return Ok(()) };
 
-        if here.name != target.name {
-            self.report.note(&target.name, format!("this folder was renamed to {} here", here.name));
-        }
         // The record knows a folder by its planned name, also after a rename here.
         self.record.enter(at, folder, &FolderItem { name: target.name.clone(), ..here.clone() });
         let mut items = source.items(at, &mut self.report)?;
@@ -301,67 +220,6 @@ impl Intake {
         {
             self.settle()?;
             self.record.replicated.add_tail(&mut self.node, &keys, hash)?;
-        }
-        Ok(())
-    }
-
-    /// As [`Self::prepare`], by the account's history.
-    pub(super) fn place(&mut self, folder: &SourceFolder, target: &Target) -> Result<FolderItem, Stop> {
-        let key = key_of(&target.name, target.special_use);
-        let earlier = self.record.history.as_ref().and_then(|history| history.placed(key));
-        let here = self.prepare(folder, target, earlier)?;
-
-        if let Some(history) = &mut self.record.history {
-            history.add_placed(key, here.id);
-            history.save(&mut self.node)?;
-        }
-        Ok(here)
-    }
-
-    /// The folder here, created when it is missing. `earlier` is the id of the one that the last run has filled.
-    pub(super) fn prepare(
-        &mut self,
-        folder: &SourceFolder,
-        target: &Target,
-        earlier: Option<u64>,
-    ) -> Result<FolderItem, Stop> {
-        let folders = self.node.folders()?;
-        let renamed = earlier.and_then(|id| self.follow(target, id, &folders));
-        let here = match renamed.or_else(|| folders.iter().find(|here| here.name == target.name)) {
-            Some(here) => here.clone(),
-            None => self.create(target)?,
-        };
-
-        if folder.subscribed {
-            self.subscribe(&here)?;
-        }
-        Ok(here)
-    }
-
-    /// As [`follow`], unless the source has a folder of the new name too.
-    pub(super) fn follow<'a>(&self, target: &Target, id: u64, here: &'a [FolderItem]) -> Option<&'a FolderItem> {
-        let folder = follow(target, id, here, self.below.as_deref())?;
-        (folder.name == target.name || !self.planned.contains(&folder.name)).then_some(folder)
-    }
-
-    fn create(&mut self, target: &Target) -> Result<FolderItem, Stop> {
-        let (name, special_use) = (target.name.clone(), target.special_use);
-        model::mailbox::name::check_new(&name)
-            .map_err(|reason| Stop::Source(format!("cannot create the folder {name:?}: {reason}")))?;
-        self.node.call(&TransferRequest::Create { name, special_use })?;
-
-        let created = self.node.folders()?.into_iter().find(|here| here.name == target.name);
-        created.ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))
-    }
-
-    /// Only once, since its user may have unsubscribed.
-    fn subscribe(&mut self, here: &FolderItem) -> Result<(), Stop> {
-        let history = self.record.history.as_mut();
-        if !here.subscribed && !history.as_ref().is_some_and(|history| history.has_subscribed(here.id)) {
-            self.node.call(&TransferRequest::Subscribe { name: here.name.clone() })?;
-        }
-        if let Some(history) = history {
-            history.add_subscribed(here.id);
         }
         Ok(())
     }

@@ -84,26 +84,14 @@ fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&s
 
 /// Mail in the trash and in the junk folder expires, so their namesakes are not merged with them.
 fn avoid_expiry(name: &mut String, here: &[FolderItem]) {
-    if let Some(folder) = expiring_around(name, here) {
+    if let Some(folder) = expiring(here).find(|folder| is_within(name, &folder.name)) {
         name.insert(folder.name.len(), '_');
     }
 }
 
-/// The trash or the junk folder, if `name` is it or lies below it.
-fn expiring_around<'a>(name: &str, here: &'a [FolderItem]) -> Option<&'a FolderItem> {
-    let expires = |folder: &&FolderItem| matches!(folder.special_use, Some(FolderUse::Trash | FolderUse::Junk));
-    here.iter().filter(expires).find(|folder| is_within(name, &folder.name))
-}
-
-/// The folder with the `id` that an earlier run has filled for `target`, under the name that its user has given it.
-///
-/// `None` if it is gone, or in the trash, which is how mail programs delete a folder. Also if it has left `below`: the
-/// operator has named that place, perhaps for other mail.
-pub fn follow<'a>(target: &Target, id: u64, here: &'a [FolderItem], below: Option<&str>) -> Option<&'a FolderItem> {
-    // Renaming the inbox moves only its mail (RFC 9051 section 6.3.6).
-    let folder = here.iter().find(|folder| folder.id == id && target.name != INBOX)?;
-    let is_discarded = expiring_around(&folder.name, here).is_some_and(|it| !is_within(&target.name, &it.name));
-    (!is_discarded && below.is_none_or(|below| is_within(&folder.name, below))).then_some(folder)
+/// The trash and the junk folder.
+pub fn expiring(here: &[FolderItem]) -> impl Iterator<Item = &FolderItem> {
+    here.iter().filter(|folder| matches!(folder.special_use, Some(FolderUse::Trash | FolderUse::Junk)))
 }
 
 /// Gives each use to one of the folders that a server's configuration names for it: one with mail if there is any, and
@@ -219,20 +207,6 @@ mod tests {
         let earlier = [FolderItem { name: "100_ done".into(), ..here().remove(0) }];
         assert_eq!(targets(&folders[..1], &earlier, None)[0].name, "100_ done");
         assert_eq!(targets(&folders, &earlier, None)[0].name, "100% done");
-    }
-
-    #[test]
-    fn a_renamed_folder_is_followed_but_not_into_the_trash_or_out_of_the_wished_place() {
-        let is_followed = |planned: &str, name: &str, below| {
-            let item =
-                |id, name: &str, special_use| FolderItem { id, name: name.into(), special_use, ..here().remove(0) };
-            let here = [item(2, "Trash", Some(FolderUse::Trash)), item(3, name, None)];
-            follow(&Target { name: planned.into(), special_use: None }, 3, &here, below).is_some()
-        };
-        assert!(is_followed("Work", "Job", None) && is_followed("Trash/Work", "Trash/Job", None));
-        assert!(is_followed("Old/Work", "Old/Job", Some("Old")));
-        assert!(!is_followed("Work", "Trash/Work", None) && !is_followed("INBOX", "Job", None));
-        assert!(!is_followed("Old/Work", "2019/Work", Some("Old")));
     }
 
     #[test]

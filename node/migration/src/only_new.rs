@@ -2,12 +2,9 @@
 //! renamed here. What the user has moved or deleted here stays so.
 
 use super::intake::Intake;
-use super::names::Target;
 use super::record::Brought;
 use super::report::Report;
-use super::source::{Source, SourceFolder, Stop};
-use model::mailbox::name::INBOX;
-use node_server::admin::FolderItem;
+use super::source::{Source, Stop};
 
 impl Intake {
     /// As [`Self::run`], after a [`super::record::Comparison`] of all the account's sources.
@@ -19,29 +16,5 @@ impl Intake {
         brought.forget_unconfirmed();
         let noted = source.unfinished().map_or(Ok(()), |files| brought.note_unfinished(files));
         (self.report, done.and(noted))
-    }
-
-    /// The folder here. `None` if it was deleted, and the source has nothing new for it.
-    pub(super) fn destination(&mut self, folder: &SourceFolder, target: &Target) -> Result<Option<FolderItem>, Stop> {
-        let Some(brought) = &mut self.record.brought else { return self.place(folder, target).map(Some) };
-        let number = brought.folder(&folder.levels);
-        let (id, was_subscribed) = brought.target(number);
-        if let Some(id) = id.filter(|_| target.name != INBOX)
-            && !brought.has_news(number)
-            && let here = self.node.folders()?
-            && self.follow(target, id, &here).is_none()
-        {
-            return Ok(None);
-        }
-
-        let subscribed = folder.subscribed && !was_subscribed;
-        let mut here = self.prepare(&SourceFolder { subscribed, ..folder.clone() }, target, id)?;
-        if folder.subscribed && id.is_some_and(|id| id != here.id) {
-            here = self.prepare(folder, target, id)?;
-        }
-        if let Some(brought) = &mut self.record.brought {
-            brought.set_target(number, here.id, folder.subscribed);
-        }
-        Ok(Some(here))
     }
 }

@@ -121,6 +121,24 @@ impl Record {
         history.open(&source, &Vec::from_iter(targets.iter().map(key)), &expiring, &self.replicated);
     }
 
+    /// The id of the folder that the last run has filled for this one.
+    pub fn filled(&mut self, source: &SourceFolder, target: &Target) -> Option<u64> {
+        let Some(brought) = &mut self.brought else {
+            return self.history.as_ref()?.placed(key_of(&target.name, target.special_use));
+        };
+        let number = brought.folder(&source.levels);
+        brought.target(number).0
+    }
+
+    /// Whether an earlier run has subscribed to the folder with this `id`, from which its user may have unsubscribed.
+    pub fn has_subscribed(&mut self, source: &SourceFolder, id: u64) -> bool {
+        let Some(brought) = &mut self.brought else {
+            return self.history.as_ref().is_some_and(|history| history.has_subscribed(id));
+        };
+        let number = brought.folder(&source.levels);
+        brought.target(number) == (Some(id), true)
+    }
+
     /// Begins the second pass over a folder that goes into `here`.
     pub fn enter_again(&mut self, node: &mut TransferClient, here: &FolderItem) -> Result<(), Stop> {
         self.folder = Folder { key: replicated::key(here), ..Folder::default() };
@@ -144,6 +162,23 @@ impl Record {
         if let Some(history) = &mut self.history {
             history.enter(at, key, self.folder.is_all);
         }
+    }
+
+    /// Begins to compare a folder that has none here any more, without copying anything.
+    pub fn enter_deleted(&mut self, at: usize, target: &Target) {
+        let key = key_of(&target.name, target.special_use);
+        self.folder = Folder { key, ..Folder::default() };
+        self.folder.known.add_moved(self.replicated.hashes(key));
+        if let Some(history) = &mut self.history {
+            history.enter(at, key, false);
+        }
+    }
+
+    /// After [`Self::enter_deleted`]: whether no run has brought this message.
+    pub fn is_new(&mut self, item: &Item, hash: Digest) -> bool {
+        self.add_at_source([hash]);
+        !claim(&mut self.folder.known, self.history.as_mut(), hash, &item.labels)
+            && !self.history.as_mut().is_some_and(|history| history.keeps_out(item, hash))
     }
 
     /// Takes out the items that were [`Verdict::Brought`] under their id, and so need not be read. These then have
@@ -272,6 +307,20 @@ impl Record {
         Verdict::New
     }
 
+    /// Counts the messages of the current folder that its user has moved or deleted.
+    pub fn report_kept_out(&self, report: &mut Report, folder: &str) {
+        // `import postfix` does not name moved mail: neither does it name deleted mail, which stays away too.
+        let moved = self.folder.known.moved();
+        if moved > 0 && self.brought.is_none() {
+            report.moved += moved;
+            report.note(folder, format!("messages moved to other folders here, and not copied again: {moved}"));
+        }
+        if let Some(deleted @ 1..) = self.history.as_ref().map(History::deleted) {
+            report.deleted += deleted;
+            report.note(folder, format!("messages deleted here, and not copied again without --again: {deleted}"));
+        }
+    }
+
     /// Reconciles a folder, when the node has stored its messages. `here` is from before they were sent.
     pub fn finish_folder(
         &mut self,
@@ -279,19 +328,9 @@ impl Record {
         report: &mut Report,
         here: &FolderItem,
     ) -> Result<(), Stop> {
+        self.report_kept_out(report, &here.name);
         let Folder { known, growth, is_all, .. } = std::mem::take(&mut self.folder);
         self.add_at_source(known.claimed());
-
-        // `import postfix` does not name moved mail: neither does it name deleted mail, which stays away too.
-        let moved = known.moved();
-        if moved > 0 && self.brought.is_none() {
-            report.moved += moved;
-            report.note(&here.name, format!("messages moved to other folders here, and not copied again: {moved}"));
-        }
-        if let Some(deleted @ 1..) = self.history.as_ref().map(History::deleted) {
-            report.deleted += deleted;
-            report.note(&here.name, format!("messages deleted here, and not copied again without --again: {deleted}"));
-        }
 
         let mut repair = Repair { node, report, run: &mut self.run };
         let has_moved = known.has_unclaimed_moved();
