@@ -308,9 +308,12 @@ fn an_archive_account_is_not_forwarded_unasked() {
     assert!(office.run("account forward bob@ eve@example.net").contains("also gets the copies"));
     office.run("account forward ann@ eve@example.net --no-copy");
 
+    // Copies of her own mail make her no archive.
+    office.run("route add archive-from:ann@example.org=ann@example.org");
     let route = "route add archive-from:bob@example.org=ann@example.org";
     assert!(office.exits(1, route).contains("is forwarded to eve@example.net"));
     office.run(&format!("{route} --yes"));
+    office.run("route add archive-to:bob@example.org=ann@example.org");
 }
 
 #[test]

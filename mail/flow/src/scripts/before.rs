@@ -5,6 +5,7 @@ use super::decision::Filters;
 use super::owner::special_use;
 use super::refusal::refusal;
 use crate::recipients::LocalTarget;
+use model::mailbox::name::SEPARATOR;
 use model::mailbox::row::SpecialUse;
 use model::{MessageId, Read, UnixMillis};
 use protocols_base::mime::ReadAt;
@@ -69,7 +70,9 @@ pub(super) fn keeps(actions: &[Action]) -> bool {
         .any(|action| matches!(action, Action::Store(it) if !is_unwanted(&it.mailbox) && !is_deleted(&it.flags)))
 }
 
+/// Whether it is Junk or Trash, or below one.
 fn is_unwanted(mailbox: &Mailbox) -> bool {
-    let role = mailbox.special_use.as_deref().and_then(special_use).or_else(|| SpecialUse::named(&mailbox.name));
+    let top = mailbox.name.split(SEPARATOR).next().unwrap_or_default();
+    let role = mailbox.special_use.as_deref().and_then(special_use).or_else(|| SpecialUse::named(top));
     matches!(role, Some(SpecialUse::Junk | SpecialUse::Trash))
 }

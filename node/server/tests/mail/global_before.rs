@@ -11,6 +11,7 @@ const RULES: &str = r#"require ["reject", "fileinto", "imap4flags", "mailbox"];
     if header :is "subject" "exe" { reject "No programs."; }
     elsif header :is "subject" "noise" { discard; }
     elsif header :is "subject" "trash" { fileinto "Trash"; }
+    elsif header :is "subject" "below" { fileinto :create "Trash/Old"; }
     elsif header :is "subject" "deleted" { fileinto :create :flags "\\Deleted" "Review"; }
     elsif header :is "subject" "review" { fileinto :create "Review"; }"#;
 const REJECTED: &str = "550 5.7.1 No programs.";
@@ -73,11 +74,11 @@ async fn an_archive_gets_what_the_script_stops() {
     let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(RULES.to_owned().into()));
     change(&node, DirectoryCommand::SetSetting { name, value }).await;
 
-    for subject in ["exe", "noise", "trash", "deleted", "review"] {
+    for subject in ["exe", "noise", "trash", "below", "deleted", "review"] {
         send(&node, &[ANN.0], subject, "250").await;
     }
     node.world.drained().await;
-    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len(), node.world.folder(1, "Review").len()], [0, 4, 1]);
+    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len(), node.world.folder(1, "Review").len()], [0, 5, 1]);
     node.stop().await;
 }
 
