@@ -2,12 +2,13 @@
 """What the safeguards cost on one node: a milter, the repair of From, RENAME INBOX in parts, a purge, the check of a
 route against the queue, and the history of imports. Prints one line of JSON for each figure.
 
-    bench/safeguards.py BINARY [--messages 150000] [--parts sending inbox routes] [--earlier BINARY]
+    bench/safeguards.py BINARY [--messages 150000] [--parts sending inbox routes reruns] [--earlier BINARY]
 
 `sending` times a user's message by SMTP and by JMAP, as the median of alternating rounds. Its milter reads everything
 and accepts. `inbox` renames an INBOX of --messages and one of a tenth as many, and then purges one message beside them.
 Meanwhile another user gets a message every 20 ms. `routes` adds and removes a rule beside a tenth as many queued
-messages. With --earlier, a Maildir of that size is imported twice by both binaries.
+messages, and an archive beside 200 others. `reruns` imports that many messages again, from a Maildir, mbox files
+and IMAP, after their folders were renamed or deleted. With --earlier, both binaries import the Maildir twice.
 """
 
 import argparse
@@ -176,12 +177,69 @@ def routes(binary: str, directory: str, messages: int) -> None:
         compare(f"two changes of routes, {messages} queued", partial(change, "--yes"), change)
 
 
-def imports(earlier: str, binary: str, directory: str, messages: int) -> None:
+def archives(binary: str, directory: str) -> None:
+    with new_node(binary, directory, 7) as node:
+        add_users(node, USER, NEIGHBOUR, "vault@bench.test")
+        rule = f"archive-to:{USER}={NEIGHBOUR}"
+
+        def change(*flags: str) -> None:
+            node.cli("route", "add", rule, *flags)
+            node.cli("route", "remove", rule, "--yes")
+
+        def forward(user: str) -> None:
+            node.cli("account", "forward", user, "eve@far.test")
+            node.cli("account", "forward", user, "--off")
+
+        for count in (0, 200):
+            if count:
+                node.cli("route", "add", *(f"archive-to:a{at}@bench.test=vault@bench.test" for at in range(count)))
+            compare(f"a new archive, {count} others", partial(change, "--yes"), change)
+            node.cli("route", "add", rule)
+            compare(f"forwarding an archive, {count} others", partial(forward, USER), partial(forward, NEIGHBOUR))
+            node.cli("route", "remove", rule, "--yes")
+
+
+def write_maildir(directory: str, messages: int) -> Path:
+    """Half of the mail is in folders with odd numbers as names."""
     maildir = Path(directory, "Maildir")
     for at in range(messages):
         folder = maildir / (f".{at % FOLDERS}" if at % 2 else "") / "cur"
         folder.mkdir(parents=True, exist_ok=True)
         (folder / f"{at}.host:2,S").write_text(message(USER, 2_000, str(at)))
+    return maildir
+
+
+def reruns(binary: str, directory: str, messages: int) -> None:
+    maildir, mbox = write_maildir(directory, messages), Path(directory, "mbox")
+    with new_node(binary, directory, 8) as node:
+        add_users(node, USER)
+        node.cli("import", "maildir", USER, str(maildir))
+        node.cli("export", USER, str(mbox), "--format", "mbox")
+        sources = {
+            "maildir": [str(maildir)],
+            "mbox": [str(mbox)],
+            "imap": [f"127.0.0.1:{node.ports['imap']}", "--user", USER, "--tls", "none"],
+        }
+
+        def imported(kind: str, name: str, command: str) -> Callable[[], object]:
+            user = f"{kind}-{name}@bench.test"
+            add_users(node, user)
+            run = partial(node.cli, "import", kind, user, *sources[kind], text=PASSWORD)
+            run()
+            with Imap(node.ports["imap"], user, PASSWORD, has_tls=False) as imap:
+                for folder in range(1, FOLDERS, 2):
+                    imap.command(command.format(folder))
+            wait_for_index(node)
+            return run
+
+        for kind in sources:
+            usual = imported(kind, "kept", "NOOP")
+            for name, command in (("renamed", "RENAME {0} new{0}"), ("deleted", "DELETE {0}")):
+                compare(f"rerun of {messages}, {kind}, folders {name}", usual, imported(kind, name, command))
+
+
+def imports(earlier: str, binary: str, directory: str, messages: int) -> None:
+    maildir = write_maildir(directory, messages)
 
     def into_each(node: Node) -> Callable[[], object]:
         users = [f"{number}{USER}" for number in range(ROUNDS)]
@@ -199,7 +257,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path)
     parser.add_argument("--messages", type=int, default=150_000)
-    parts = ["sending", "inbox", "routes"]
+    parts = ["sending", "inbox", "routes", "reruns"]
     parser.add_argument("--parts", nargs="*", choices=parts, default=parts)
     parser.add_argument("--earlier", type=Path)
     given = parser.parse_args()
@@ -211,6 +269,9 @@ def main() -> None:
             inbox(str(given.binary), directory, given.messages)
         if "routes" in given.parts:
             routes(str(given.binary), directory, given.messages // 10)
+            archives(str(given.binary), directory)
+        if "reruns" in given.parts:
+            reruns(str(given.binary), directory, given.messages // 10)
         if given.earlier:
             imports(str(given.earlier), str(given.binary), directory, given.messages // 10)
 

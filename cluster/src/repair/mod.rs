@@ -1,4 +1,4 @@
-//! Finds and repairs what consensus does not: damaged or old data, a wrong clock, and a quorum that is lost for good.
+//! Detects and repairs faults that Raft cannot: damaged or stale data, a wrong clock, and the permanent loss of a quorum.
 
 pub mod recover;
 pub mod restore;

@@ -1,4 +1,4 @@
-//! What the queue tells senders and the postmaster about mail that has failed, is late or has arrived.
+//! Delivery status notifications, and notices to the postmaster.
 
 pub(super) mod archive;
 pub(super) mod masked;
