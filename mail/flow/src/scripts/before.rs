@@ -2,12 +2,13 @@
 //! with spam. Stores nothing, and blocks on what it reads.
 
 use super::decision::Filters;
-use super::owner::special_use;
+use super::owner::{Owner, special_use};
 use super::refusal::refusal;
 use crate::recipients::LocalTarget;
-use model::mailbox::name::SEPARATOR;
+use model::mailbox::name::{SEPARATOR, is_within};
 use model::mailbox::row::SpecialUse;
-use model::{MessageId, Read, UnixMillis};
+use model::mailbox::view;
+use model::{MessageId, Read, ReadError, UnixMillis};
 use protocols_base::mime::ReadAt;
 use protocols_sieve::{Action, Mailbox, Script, run_all};
 use protocols_smtp::{Mail, Reply};
@@ -40,7 +41,7 @@ impl Filters {
         for action in run_all(&[before], &occasion, source, &mut owner)?.actions {
             match action {
                 Action::Reject(rejection) => return Ok(Ruling::Rejects(refusal(&rejection.reason))),
-                Action::Store(store) if is_unwanted(&store.mailbox) => {}
+                Action::Store(store) if is_unwanted(&owner, &store.mailbox).map_err(io::Error::other)? => {}
                 Action::Store(_) => return Ok(Ruling::Keeps),
                 Action::Redirect(_) | Action::Send(_) => {}
             }
@@ -51,28 +52,45 @@ impl Filters {
 
 /// A `before` that does not ask about spam only means to sort good mail. So spam stays in `junk`, wherever that script
 /// files it, but for Trash.
-pub(super) fn keep_in_junk(actions: &mut [Action], junk: &str) {
+pub(super) fn keep_in_junk(owner: &Owner<'_>, actions: &mut [Action], junk: &str) -> Result<(), ReadError> {
     for action in actions {
         if let Action::Store(store) = action
             && store.origin.script == 0
-            && !is_unwanted(&store.mailbox)
+            && !is_unwanted(owner, &store.mailbox)?
         {
             store.mailbox = Mailbox::named(junk);
         }
     }
+    Ok(())
 }
 
 /// Whether a copy goes to another folder than Junk or Trash, and is not marked as deleted.
-pub(super) fn keeps(actions: &[Action]) -> bool {
-    let is_deleted = |flags: &[String]| flags.iter().any(|flag| flag.eq_ignore_ascii_case("\\Deleted"));
-    actions
-        .iter()
-        .any(|action| matches!(action, Action::Store(it) if !is_unwanted(&it.mailbox) && !is_deleted(&it.flags)))
+pub(super) fn keeps(owner: &Owner<'_>, actions: &[Action]) -> Result<bool, ReadError> {
+    for action in actions {
+        if let Action::Store(store) = action
+            && !store.flags.iter().any(|flag| flag.eq_ignore_ascii_case("\\Deleted"))
+            && !is_unwanted(owner, &store.mailbox)?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
-/// Whether it is Junk or Trash, or below one.
-fn is_unwanted(mailbox: &Mailbox) -> bool {
-    let top = mailbox.name.split(SEPARATOR).next().unwrap_or_default();
-    let role = mailbox.special_use.as_deref().and_then(special_use).or_else(|| SpecialUse::named(top));
-    matches!(role, Some(SpecialUse::Junk | SpecialUse::Trash))
+/// Whether it is Junk or Trash, or below one. A script may spell it as another server did: `INBOX.Trash.Old`.
+fn is_unwanted(owner: &Owner<'_>, mailbox: &Mailbox) -> Result<bool, ReadError> {
+    const UNWANTED: [SpecialUse; 2] = [SpecialUse::Junk, SpecialUse::Trash];
+    let by_name = |name: &str| SpecialUse::named(name.split(SEPARATOR).next()?);
+    let role = mailbox.special_use.as_deref().and_then(special_use).or_else(|| by_name(&mailbox.name));
+    if role.is_some_and(|role| UNWANTED.contains(&role)) {
+        return Ok(true);
+    }
+
+    let name = owner.folder(mailbox)?.map_or_else(|| owner.new_folder(&mailbox.name), Ok)?;
+    for role in UNWANTED {
+        if view::special(owner.rows, owner.account, Some(role))?.is_some_and(|it| is_within(&name, &it.row.name)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -325,7 +325,10 @@ impl Filters {
             return Ok(Decision::AsAddressed);
         }
         // Or a user could stay out of the archive by matching a rule of the site.
-        if target.is_archive_copy && around.iter().any(Option::is_some) && !keeps(&outcome.actions) {
+        if target.is_archive_copy
+            && around.iter().any(Option::is_some)
+            && !keeps(&owner, &outcome.actions).map_err(unread)?
+        {
             return self.decide_one((rows, bodies), &[None, None], arrival, target, query);
         }
         // The message may have been delivered to others, or have left the site.
@@ -333,7 +336,7 @@ impl Filters {
             return Ok(Decision::AsAddressed);
         }
         if is_spam && before.is_some_and(|script| !script.tests_for_spam()) {
-            keep_in_junk(&mut outcome.actions, &occasion.mailbox);
+            keep_in_junk(&owner, &mut outcome.actions, &occasion.mailbox).map_err(unread)?;
         }
         outcome.actions.retain(|action| match action {
             Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam && !is_masked,

@@ -12,6 +12,7 @@ const RULES: &str = r#"require ["reject", "fileinto", "imap4flags", "mailbox"];
     elsif header :is "subject" "noise" { discard; }
     elsif header :is "subject" "trash" { fileinto "Trash"; }
     elsif header :is "subject" "below" { fileinto :create "Trash/Old"; }
+    elsif header :is "subject" "dotted" { fileinto :create "INBOX.Trash.Old"; }
     elsif header :is "subject" "deleted" { fileinto :create :flags "\\Deleted" "Review"; }
     elsif header :is "subject" "review" { fileinto :create "Review"; }"#;
 const REJECTED: &str = "550 5.7.1 No programs.";
@@ -74,11 +75,11 @@ async fn an_archive_gets_what_the_script_stops() {
     let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(RULES.to_owned().into()));
     change(&node, DirectoryCommand::SetSetting { name, value }).await;
 
-    for subject in ["exe", "noise", "trash", "below", "deleted", "review"] {
+    for subject in ["exe", "noise", "trash", "below", "dotted", "deleted", "review"] {
         send(&node, &[ANN.0], subject, "250").await;
     }
     node.world.drained().await;
-    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len(), node.world.folder(1, "Review").len()], [0, 5, 1]);
+    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len(), node.world.folder(1, "Review").len()], [0, 6, 1]);
     node.stop().await;
 }
 
