@@ -93,8 +93,9 @@ impl Schedule {
         for folder in retention::folders(from, account)? {
             let choice = choices.remove(&folder.id);
             let Some(rule) = defaults.rule(&folder.row, choice.as_ref().and_then(retention::decode)) else { continue };
-            // An archive must also keep what the filter has misjudged. As a choice, this is shown and can be changed.
-            if is_archive && folder.row.special_use == Some(SpecialUse::Junk) && rule.source != Source::Owner {
+            // The defaults are meant for people: an archive keeps its mail, also what the filter has misjudged. As a
+            // choice, this is shown and can be changed.
+            if is_archive && folder.row.special_use != Some(SpecialUse::Trash) && rule.source != Source::Owner {
                 let keep = retention::change(from, account, folder.id, Some(0))?;
                 changed_choices.extend(keep.filter(|_| defaults.is_supported));
                 continue;

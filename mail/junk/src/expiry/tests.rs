@@ -108,16 +108,18 @@ fn each_kind_of_folder_spares_its_marks() {
 }
 
 #[test]
-fn an_archive_keeps_its_junk_unless_it_has_chosen_a_time() {
+fn an_archive_keeps_all_but_its_trash_unless_it_has_chosen_a_time() {
     let sample = &mut sample();
-    sample.append("Junk", &["misjudged"]);
+    for folder in ["Junk", "News", "Trash"] {
+        sample.append(folder, &[folder]);
+    }
     let archives = std::collections::BTreeSet::from([sample.account]);
     let on_day = |day| Moment { archives: archives.clone(), ..on_day(day) };
 
     search(sample, &Moment { junk_since: Some(on_day(1).now), ..on_day(1) });
     assert_eq!(retention::choice(sample.rows(), sample.account, id(sample, "Junk")).unwrap(), Some(0));
     search(sample, &on_day(100));
-    assert_eq!(uids(sample, "Junk"), [1]);
+    assert_eq!(["Junk", "News", "Trash"].map(|folder| uids(sample, folder).len()), [1, 1, 0]);
 
     choose(sample, "Junk", Some(5));
     search(sample, &on_day(100));
