@@ -284,6 +284,12 @@ fn a_deleted_folder_returns_only_with_new_mail_and_a_new_one_follows_its_parent(
     assert_eq!([import(&[]), import(&[])], [[1, 4, 0], [0, 5, 0]]);
     assert_eq!(messages(["Gone", "Old", "Proj", "Clients/New"]), [Some(1), None, None, Some(1)]);
     assert_eq!(import(&["--again"])[0], 1);
+
+    // The user takes a folder back out of the source's trash.
+    add("Trash.Kept", 1);
+    assert_eq!(import(&[])[0], 1);
+    fs::rename(root.join(".Trash.Kept"), root.join(".Kept")).unwrap();
+    assert_eq!([import(&[])[0], import(&[])[0]], [1, 0]);
 }
 
 #[test]

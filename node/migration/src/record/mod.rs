@@ -37,7 +37,7 @@ pub use growth::MboxStore;
 pub use history::{History, Postponed, mark};
 pub use replicated::key_of;
 
-use super::names::Target;
+use super::names::{self, Target};
 use super::report::Report;
 use super::source::{Digest, Item, Role, SourceFolder, Stop};
 use growth::Growth;
@@ -45,6 +45,7 @@ use known::{Known, Origin};
 use mail_mailbox::import::first_folders::FolderKey;
 use mail_mailbox::limits::FLAGS_PER_ENTRY;
 use model::UidSet;
+use model::mailbox::name::is_within;
 use node_server::admin::{FolderItem, FolderUse, Labels, MessageItem, TransferClient, TransferRequest};
 use reconcile::{Compared, Scope};
 use replace::{Repair, Run};
@@ -113,7 +114,10 @@ impl Record {
             let existing = here.iter().find(|it| it.name == target.name);
             key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
         };
-        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
+        // Mail programs delete a folder by moving it into the trash.
+        let inner = names::expiring(here).flat_map(|top| here.iter().filter(|it| is_within(&it.name, &top.name)));
+        let tops = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
+        let expiring = Vec::from_iter(inner.map(replicated::key).chain(tops));
 
         // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
         let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();
