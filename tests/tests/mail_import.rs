@@ -288,6 +288,7 @@ fn a_deleted_folder_returns_only_with_new_mail_and_a_new_one_follows_its_parent(
     // The user takes a folder back out of the source's trash.
     add("Trash.Kept", 1);
     assert_eq!(import(&[])[0], 1);
+    imap.ok("DELETE Trash/Kept").unwrap();
     fs::rename(root.join(".Trash.Kept"), root.join(".Kept")).unwrap();
     assert_eq!([import(&[])[0], import(&[])[0]], [1, 0]);
 }

@@ -65,8 +65,8 @@ impl Renames<'_> {
         let mut places = std::iter::once(planned.len()).chain(ends).map(|end| planned.split_at(end));
         let name = places.find_map(|(upper, rest)| Some(format!("{}{rest}", self.locate(upper)?)));
 
-        let is_usable =
-            |name: &String| self.has_found(planned) || !self.planned.contains_key(name) && check_new(name).is_ok();
+        let is_taken = |name: &String| self.planned.contains_key(name) || self.found.values().any(|it| it == name);
+        let is_usable = |name: &String| self.has_found(planned) || !is_taken(name) && check_new(name).is_ok();
         name.filter(is_usable).unwrap_or_else(|| planned.to_owned())
     }
 
@@ -123,6 +123,7 @@ mod tests {
         assert_eq!(names("A=1 B=2", "B A", None), "B A");
         assert_eq!(names("A=1 B=1", "B", None), "A B");
         assert_eq!(names("A=1 B=2 C", "B C", None), "A B C");
+        assert_eq!(names("A=1 C=2 A/New", "B B/New", None), "B B/New A/New");
         assert_eq!(names("A=1 A/New B/New", "B", None), "B A/New B/New");
     }
 

@@ -56,12 +56,16 @@ pub(super) fn keep_in_junk(owner: &Owner<'_>, actions: &mut [Action], junk: &str
     for action in actions {
         if let Action::Store(store) = action
             && store.origin.script == 0
-            && !is_unwanted(owner, &store.mailbox)?
+            && (!is_unwanted(owner, &store.mailbox)? || falls_to_inbox(owner, &store.mailbox)?)
         {
             store.mailbox = Mailbox::named(junk);
         }
     }
     Ok(())
+}
+
+fn falls_to_inbox(owner: &Owner<'_>, mailbox: &Mailbox) -> Result<bool, ReadError> {
+    Ok(!mailbox.create && owner.folder(mailbox)?.is_none())
 }
 
 /// Whether a copy goes to another folder than Junk or Trash, and is not marked as deleted.
@@ -88,7 +92,9 @@ fn is_unwanted(owner: &Owner<'_>, mailbox: &Mailbox) -> Result<bool, ReadError> 
 
     let name = owner.folder(mailbox)?.map_or_else(|| owner.new_folder(&mailbox.name), Ok)?;
     for role in UNWANTED {
-        if view::special(owner.rows, owner.account, Some(role))?.is_some_and(|it| is_within(&name, &it.row.name)) {
+        // An account has no folders before its first message.
+        let folder = view::special(owner.rows, owner.account, Some(role))?;
+        if folder.map_or_else(|| by_name(&name) == Some(role), |it| is_within(&name, &it.row.name)) {
             return Ok(true);
         }
     }

@@ -114,15 +114,15 @@ impl Record {
             let existing = here.iter().find(|it| it.name == target.name);
             key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
         };
-        // Mail programs delete a folder by moving it into the trash.
-        let inner = names::expiring(here).flat_map(|top| here.iter().filter(|it| is_within(&it.name, &top.name)));
-        let tops = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
-        let expiring = Vec::from_iter(inner.map(replicated::key).chain(tops));
+        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
+        // Mail programs delete a folder by moving it into the trash. What leaves such a folder must count as new too.
+        let tops = Vec::from_iter(names::expiring(here));
+        let lasting = targets.iter().filter(|target| !tops.iter().any(|top| is_within(&target.name, &top.name)));
 
         // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
         let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();
         let source = format!("{}\n{store}", below.unwrap_or_default());
-        history.open(&source, &Vec::from_iter(targets.iter().map(key)), &expiring, &self.replicated);
+        history.open(&source, &Vec::from_iter(lasting.map(key)), &expiring, &self.replicated);
     }
 
     /// The id of the folder that the last run has filled for this one.

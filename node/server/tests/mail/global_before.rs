@@ -75,7 +75,7 @@ async fn an_archive_gets_what_the_script_stops() {
     let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(RULES.to_owned().into()));
     change(&node, DirectoryCommand::SetSetting { name, value }).await;
 
-    for subject in ["exe", "noise", "trash", "below", "dotted", "deleted", "review"] {
+    for subject in ["dotted", "exe", "noise", "trash", "below", "deleted", "review"] {
         send(&node, &[ANN.0], subject, "250").await;
     }
     node.world.drained().await;
