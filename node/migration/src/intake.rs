@@ -3,7 +3,7 @@
 use super::line_ends::LineEnds;
 use super::names::{Target, assign_uses};
 use super::placements::Placements;
-use super::plan::plan;
+use super::plan::{Wishes, plan};
 use super::progress::Progress;
 use super::record::{History, MboxStore, Record, Verdict, short};
 use super::renames::Earlier;
@@ -22,17 +22,6 @@ use std::time::Instant;
 /// What is said of a message that cannot be here.
 pub fn too_large() -> String {
     format!("the message is larger than {}", units::size_text(MESSAGE_BYTES_MAX))
-}
-
-/// What an operator wants of an import.
-#[derive(Clone, Debug, Default)]
-pub struct Wishes {
-    /// Folders without other mail get the UIDs of the source.
-    pub keep_uids: bool,
-    /// A folder that everything goes into.
-    pub below: Option<String>,
-    /// What an earlier run has brought comes again if it was deleted or cleared here, or moved at the source.
-    pub again: bool,
 }
 
 /// An import under way.

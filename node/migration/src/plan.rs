@@ -1,6 +1,5 @@
 //! The name that each folder of a source gets here, before anything is copied.
 
-use super::intake::Wishes;
 use super::names::{Target, avoid_snoozed, exact_targets, is_all_below_inbox, is_in_inbox};
 use super::names::{prefixed_targets, targets, was_prefix_kept};
 use super::placements::Placements;
@@ -18,6 +17,17 @@ pub struct Surveyed {
     pub messages: u64,
     /// About how many bytes they have.
     pub bytes: u64,
+}
+
+/// What an operator wants of an import.
+#[derive(Clone, Debug, Default)]
+pub struct Wishes {
+    /// Folders without other mail get the UIDs of the source.
+    pub keep_uids: bool,
+    /// A folder that everything goes into.
+    pub below: Option<String>,
+    /// What an earlier run has brought comes again if it was deleted or cleared here, or moved at the source.
+    pub again: bool,
 }
 
 /// Lists what the source has, also if the mailbox has it too.
