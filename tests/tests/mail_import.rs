@@ -294,6 +294,42 @@ fn a_deleted_folder_returns_only_with_new_mail_and_a_new_one_follows_its_parent(
 }
 
 #[test]
+fn a_folder_that_is_renamed_at_the_source_stays_one_folder() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    fs::create_dir_all(root.join("cur")).unwrap();
+    let add = |folder: &str, number: u32| {
+        write(&root, &format!(".{folder}/cur/{number}.host:2,S"), format!("Subject: {number}\n\n"));
+    };
+    let rename = |from: &str, to: &str| fs::rename(root.join(format!(".{from}")), root.join(format!(".{to}"))).unwrap();
+    let import = || counts(&report(&node, &["import", "maildir", "ann@example.org", root.to_str().unwrap()]).0)[0];
+    [("Proj", 1), ("Proj", 2), ("Proj.A", 3), ("Gone", 4)].into_iter().for_each(|(folder, number)| add(folder, number));
+    assert_eq!(import(), 4);
+
+    let mut imap = log_in(&node, "ann@example.org");
+    for command in ["SELECT Proj", "STORE 1 FLAGS ()", "STORE 2 +FLAGS (\\Deleted)", "CLOSE"] {
+        imap.ok(command).unwrap();
+    }
+    fs::remove_dir_all(root.join(".Gone")).unwrap();
+    // That it has the only message of Gone does not make it Gone.
+    add("Other", 0);
+    add("Other", 4);
+
+    for (number, from, to) in [(6, "Proj", "Clients"), (7, "Clients", "Customers")] {
+        rename(from, to);
+        rename(&format!("{from}.A"), &format!("{to}.A"));
+        add(to, number);
+        import();
+        assert_eq!(import(), 0);
+        assert!(imap.ok(&format!("STATUS {to} (MESSAGES)")).is_err());
+    }
+    for (folder, status) in [("Proj", "3 UNSEEN 1"), ("Proj/A", "1 UNSEEN 0"), ("Other", "1 UNSEEN 0")] {
+        let reply = imap.ok(&format!("STATUS {folder} (MESSAGES UNSEEN)")).unwrap().text();
+        assert!(reply.contains(&format!("MESSAGES {status}")), "{reply}");
+    }
+}
+
+#[test]
 fn an_import_that_fills_the_quota_reports_what_it_has_stored() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

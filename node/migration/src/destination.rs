@@ -98,7 +98,7 @@ impl Intake {
             Some(here) => here,
             None => self.create(&Target { name, ..*target })?,
         };
-        if folder.subscribed && !here.subscribed && !self.record.has_subscribed(folder, here.id) {
+        if folder.subscribed && !here.subscribed && !self.record.has_subscribed(here.id) {
             self.node.call(&TransferRequest::Subscribe { name: here.name.clone() })?;
         }
 

@@ -126,7 +126,9 @@ impl Intake {
         if let Some(history) = &mut self.record.history {
             history.save(&mut self.node)?;
         }
-        let ids = folders.iter().zip(&targets).map(|(folder, it)| (it.name.clone(), self.record.filled(folder, it)));
+        self.find_renamed(source, (&folders, &targets), &here)?;
+        let ids =
+            folders.iter().zip(&targets).map(|(folder, it)| (it.name.clone(), self.record.filled(folder, it, &here)));
         self.earlier = Earlier { ids: ids.collect(), below };
 
         let mut order: Vec<usize> = (0..folders.len()).collect();

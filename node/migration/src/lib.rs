@@ -39,6 +39,7 @@ mod record;
 mod renames;
 mod report;
 mod source;
+mod source_renames;
 
 pub use bundle::Bundle;
 pub use calendars::{CalendarFiles, Target, books, import_server};

@@ -91,7 +91,12 @@ fn avoid_expiry(name: &mut String, here: &[FolderItem]) {
 
 /// The trash and the junk folder.
 pub fn expiring(here: &[FolderItem]) -> impl Iterator<Item = &FolderItem> {
-    here.iter().filter(|folder| matches!(folder.special_use, Some(FolderUse::Trash | FolderUse::Junk)))
+    here.iter().filter(|folder| expires(folder.special_use))
+}
+
+/// Whether it is the use of one of those two.
+pub fn expires(special_use: Option<FolderUse>) -> bool {
+    matches!(special_use, Some(FolderUse::Trash | FolderUse::Junk))
 }
 
 /// Gives each use to one of the folders that a server's configuration names for it: one with mail if there is any, and

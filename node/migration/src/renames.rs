@@ -70,16 +70,18 @@ impl Renames<'_> {
         name.filter(is_usable).unwrap_or_else(|| planned.to_owned())
     }
 
-    /// Where a folder is now. A parent that the source does not list has no recorded id, but its children show it.
+    /// Where a folder is now. A parent that the source does not list has no recorded id, and neither has one without mail
+    /// that was renamed there. Its children show the place, unless they have left another folder of the source.
     fn locate<'b>(&'b self, planned: &'b str) -> Option<&'b str> {
         let by_children = || {
             let mut children = self.found.iter().filter(|(child, _)| is_within(child, planned));
-            children.find_map(|(child, name)| name.strip_suffix(child.get(planned.len()..)?))
+            let parent = children.find_map(|(child, name)| name.strip_suffix(child.get(planned.len()..)?));
+            parent.filter(|parent| !self.planned.keys().any(|other| is_within(other, parent)))
         };
         match self.found.get(planned) {
             Some(name) => Some(*name),
             None if self.existing.contains(planned) => Some(planned),
-            None if self.planned.contains_key(planned) => None,
+            None if self.planned.get(planned).is_some_and(Option::is_some) => None,
             None => by_children(),
         }
     }
@@ -136,5 +138,12 @@ mod tests {
         assert_eq!(names("Proj/A=2 Proj/New", "Clients Clients/A", None), "Clients/A Clients/New");
         assert_eq!(names("Proj/A=2 Proj/New", "Proj Done/A", None), "Done/A Proj/New");
         assert_eq!(names("Proj=9 Proj/A=2 Proj/New", "Done Done/A", None), "Proj Done/A Proj/New");
+    }
+
+    #[test]
+    fn a_parent_that_was_renamed_at_the_source_is_found_by_its_children() {
+        assert_eq!(names("Clients Clients/A=2 Clients/New", "Proj Proj/A", None), "Proj Proj/A Proj/New");
+        assert_eq!(names("Work=1 Done Done/A=2 Done/New", "Work Work/A", None), "Work Done Work/A Done/New");
+        assert_eq!(names("Work/B=3 Done Done/A=2", "Work Work/A Work/B", None), "Work/B Done Work/A");
     }
 }

@@ -347,6 +347,8 @@ pub const IMPORT_CONTROLS_MAX: usize = 8;
 pub const IMPORT_STAND_IN_HEADER_BYTES_MAX: u64 = 4 * 1024;
 /// How often an IMAP import saves the hashes of its downloads, 24 bytes each. A killed one repeats the later downloads.
 pub const IMPORT_HASHES_SAVE_INTERVAL: Duration = Duration::from_secs(10);
+/// The oldest messages of a new folder by which a rerun tells whether it was only renamed at the source.
+pub const IMPORT_RENAME_SAMPLE: usize = 32;
 /// Facts in one object of an account's history of imports. Stored: a shorter chunk is the last.
 pub const IMPORT_FACTS_PER_CHUNK: usize = 2_000;
 /// How often in a row an IMAP server that ends the connection is tried again, without a message in between.

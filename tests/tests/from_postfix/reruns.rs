@@ -169,6 +169,11 @@ fn a_rerun_brings_only_what_is_new_at_the_source() {
     said(hosts.import(""));
     assert_eq!(hosts.subjects(ANN, "Back"), ["again", "unsent"]);
 
+    fs::rename(maildir.join(".Back"), maildir.join(".Renamed")).unwrap();
+    hosts.deliver(".Renamed/cur/18.h:2,", "renamed");
+    said(hosts.import(""));
+    assert_eq!(hosts.subjects(ANN, "Back"), ["again", "renamed", "unsent"]);
+
     let (mut sieve, mut replies) = (TcpStream::connect(hosts.node.address("managesieve")).unwrap(), String::new());
     write!(sieve, "AUTHENTICATE \"PLAIN\" \"{ANN_IN_SASL}\"\r\nDELETESCRIPT \"rules\"\r\nLOGOUT\r\n").unwrap();
     sieve.read_to_string(&mut replies).unwrap();

@@ -46,7 +46,7 @@ use mail_mailbox::import::first_folders::FolderKey;
 use mail_mailbox::limits::FLAGS_PER_ENTRY;
 use model::UidSet;
 use model::mailbox::name::is_within;
-use node_server::admin::{FolderItem, FolderUse, Labels, MessageItem, TransferClient, TransferRequest};
+use node_server::admin::{FolderItem, Labels, MessageItem, TransferClient, TransferRequest};
 use reconcile::{Compared, Scope};
 use replace::{Repair, Run};
 use replicated::Replicated;
@@ -114,38 +114,38 @@ impl Record {
             let existing = here.iter().find(|it| it.name == target.name);
             key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
         };
-        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
-        // Mail programs delete a folder by moving it into the trash. What leaves such a folder must count as new too.
-        let tops = Vec::from_iter(names::expiring(here));
-        let lasting = targets.iter().filter(|target| !tops.iter().any(|top| is_within(&target.name, &top.name)));
+
+        // Mail that leaves Junk or Trash at the source counts as new, or it would expire here although its user has taken
+        // it out. So does mail below them: mail programs delete a folder by moving it there.
+        let planned = targets.iter().filter(|it| names::expires(it.special_use)).map(|it| &it.name);
+        let tops = Vec::from_iter(names::expiring(here).map(|it| &it.name).chain(planned));
+        let lasting = targets.iter().filter(|target| !tops.iter().any(|top| is_within(&target.name, top)));
 
         // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
         let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();
         let source = format!("{}\n{store}", below.unwrap_or_default());
-        history.open(&source, &Vec::from_iter(lasting.map(key)), &expiring, &self.replicated);
+        history.open(&source, &Vec::from_iter(lasting.map(key)), &self.replicated);
     }
 
     /// The id of the folder that the last run has filled for this one.
-    pub fn filled(&mut self, source: &SourceFolder, target: &Target) -> Option<u64> {
+    pub fn filled(&mut self, source: &SourceFolder, target: &Target, here: &[FolderItem]) -> Option<u64> {
         let Some(brought) = &mut self.brought else {
             return self.history.as_ref()?.placed(key_of(&target.name, target.special_use));
         };
         let number = brought.folder(&source.levels);
-        brought.target(number).0
+        let is_new = target.special_use.is_none() && here.iter().all(|it| it.name != target.name);
+        brought.target(number).or_else(|| brought.renamed_from(number).filter(|_| is_new))
     }
 
     /// Whether an earlier run has subscribed to the folder with this `id`, from which its user may have unsubscribed.
-    pub fn has_subscribed(&mut self, source: &SourceFolder, id: u64) -> bool {
-        let Some(brought) = &mut self.brought else {
-            return self.history.as_ref().is_some_and(|history| history.has_subscribed(id));
-        };
-        let number = brought.folder(&source.levels);
-        brought.target(number) == (Some(id), true)
+    pub fn has_subscribed(&self, id: u64) -> bool {
+        self.brought.as_ref().is_some_and(|brought| brought.has_subscribed(id))
+            || self.history.as_ref().is_some_and(|history| history.has_subscribed(id))
     }
 
     /// Begins the second pass over a folder that goes into `here`.
     pub fn enter_again(&mut self, node: &mut TransferClient, here: &FolderItem) -> Result<(), Stop> {
-        self.folder = Folder { key: replicated::key(here), ..Folder::default() };
+        self.folder = Folder { key: self.first_key(replicated::key(here)), ..Folder::default() };
         // For the folder's keywords.
         Ok(node.messages(here.id, |item, labels| self.folder.known.add(&item, labels))?)
     }
@@ -154,7 +154,7 @@ impl Record {
     pub fn enter(&mut self, at: usize, source: &SourceFolder, here: &FolderItem) {
         self.run.first_uids.entry(here.id).or_insert(here.uidnext);
 
-        let key = replicated::key(here);
+        let key = self.first_key(replicated::key(here));
         self.folder = Folder {
             key,
             known: Known::default(),
@@ -170,7 +170,7 @@ impl Record {
 
     /// Begins to compare a folder that has none here any more, without copying anything.
     pub fn enter_deleted(&mut self, at: usize, target: &Target) {
-        let key = key_of(&target.name, target.special_use);
+        let key = self.first_key(key_of(&target.name, target.special_use));
         self.folder = Folder { key, ..Folder::default() };
         self.folder.known.add_moved(self.replicated.hashes(key));
         if let Some(history) = &mut self.history {
@@ -381,6 +381,10 @@ impl Record {
         let folders = node.folders()?;
         let scope = Scope { folders: &folders, origin: &origin };
         Repair { node, report, run: &mut self.run }.remove_doubles(&scope, Compared::Source)
+    }
+
+    fn first_key(&self, key: FolderKey) -> FolderKey {
+        self.history.as_ref().map_or(key, |history| history.first_key(key))
     }
 
     fn add_at_source(&mut self, hashes: impl IntoIterator<Item = Digest>) {

@@ -13,6 +13,7 @@ const RULES: &str = r#"require ["reject", "fileinto", "imap4flags", "mailbox"];
     elsif header :is "subject" "trash" { fileinto "Trash"; }
     elsif header :is "subject" "below" { fileinto :create "Trash/Old"; }
     elsif header :is "subject" "dotted" { fileinto :create "INBOX.Trash.Old"; }
+    elsif header :is "subject" "missing" { fileinto "Junk/Bulk"; }
     elsif header :is "subject" "deleted" { fileinto :create :flags "\\Deleted" "Review"; }
     elsif header :is "subject" "review" { fileinto :create "Review"; }"#;
 const REJECTED: &str = "550 5.7.1 No programs.";
@@ -108,11 +109,12 @@ async fn junk_passes_the_script_and_stays_junk_if_that_keeps_it() {
     for (subject, reply) in [("exe", REJECTED), ("noise", "250"), ("other", "250"), ("review", "250")] {
         send(&node, &[ANN.0], subject, reply).await;
     }
+    send(&node, &[ANN.0], "missing", "250").await;
     // For two shards it is queued, and its sender is probably forged.
     send(&node, &[ANN.0, BEN.0], "exe", "250").await;
     node.world.drained().await;
 
-    assert_eq!([node.world.inbox(0).len(), node.world.folder(0, "Junk").len()], [0, 2]);
+    assert_eq!([node.world.inbox(0).len(), node.world.folder(0, "Junk").len()], [0, 3]);
     assert!(node.world.inbox(1).is_empty() && sink.taken.lock().is_empty());
     node.stop().await;
 }

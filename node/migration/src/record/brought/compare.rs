@@ -89,6 +89,7 @@ impl<'a> Comparison<'a> {
         let mut report = Report::default();
         for (at, folder) in source.folders(&mut report)?.iter().enumerate() {
             let number = self.brought.folder(&folder.levels);
+            self.brought.at_source.insert(number);
             let mut items = source.items(at, &mut report)?;
             while !items.is_empty() {
                 items.retain(|item| !item.id.is_some_and(|id| visit(self, number, id, None)));

@@ -32,6 +32,8 @@ pub struct Brought {
     news: BTreeSet<Digest>,
     /// The folders that have other messages too.
     with_news: BTreeSet<u32>,
+    /// All folders that it has met.
+    at_source: BTreeSet<u32>,
     /// How many it has found in another folder of the source than before, by the two folders.
     moved: BTreeMap<(u32, u32), u64>,
     /// Sent to the node, and not yet known to be stored.
@@ -112,9 +114,26 @@ impl Brought {
         number as u32
     }
 
-    /// The id of the folder here that it went into, and whether it has been subscribed to at the source.
-    pub fn target(&self, folder: u32) -> (Option<u64>, bool) {
-        self.head.folders.get(folder as usize).map_or((None, false), |known| (known.id, known.was_subscribed))
+    /// The id of the folder here that it went into.
+    pub fn target(&self, folder: u32) -> Option<u64> {
+        self.head.folders.get(folder as usize)?.id
+    }
+
+    /// The id of the folder here whose original has vanished from the source, if this one continues it: the mail that
+    /// has moved between the two is most of what has left the one, and most of what has moved into the other.
+    pub fn renamed_from(&self, folder: u32) -> Option<u64> {
+        let into = Vec::from_iter(self.moved.iter().filter(|((_, to), _)| *to == folder));
+        let (&(former, _), &count) = into.iter().copied().max_by_key(|(_, count)| **count)?;
+        let arrived: u64 = into.iter().map(|(_, count)| **count).sum();
+        let left: u64 = self.moved.range((former, 0)..=(former, u32::MAX)).map(|(_, count)| count).sum();
+
+        let is_renamed = !self.at_source.contains(&former) && 2 * count > arrived.max(left);
+        self.target(former).filter(|_| is_renamed)
+    }
+
+    /// Whether a run has subscribed to the folder here with this `id`.
+    pub fn has_subscribed(&self, id: u64) -> bool {
+        self.head.folders.iter().any(|known| known.id == Some(id) && known.was_subscribed)
     }
 
     pub fn set_target(&mut self, folder: u32, id: u64, is_subscribed: bool) {

@@ -20,7 +20,7 @@ fn only_what_the_node_has_confirmed_is_recorded() {
 
     let again = Brought::read(data.path(), 7).unwrap();
     assert_eq!(Vec::from_iter(again.entries.iter().map(|entry| entry.hash)), [[2; 12]]);
-    assert_eq!(again.target(folder), (Some(3), true));
+    assert!(again.target(folder) == Some(3) && again.has_subscribed(3));
     assert!(Brought::read(data.path(), 8).unwrap().entries.is_empty());
 }
 

@@ -36,6 +36,8 @@ pub struct History {
     filled: BTreeSet<(Digest, FolderKey)>,
     /// The id of each of those.
     placed: BTreeMap<(Digest, FolderKey), u64>,
+    /// For each folder that was renamed at this run's source, the key under which its copies are recorded.
+    renamed: BTreeMap<FolderKey, FolderKey>,
     /// That of this run.
     source: Digest,
     /// The ids of folders.
@@ -91,6 +93,16 @@ struct Occurrence {
     number: u32,
 }
 
+/// A folder that an earlier run has filled, and that the source no longer has.
+#[derive(Clone, Copy)]
+pub struct Vanished {
+    pub key: FolderKey,
+    /// Of the folder here.
+    pub id: u64,
+    /// How many different ones were brought.
+    pub messages: usize,
+}
+
 /// A message that may have been moved at the source.
 pub struct Postponed {
     /// The number of its folder at the source.
@@ -128,9 +140,9 @@ impl History {
         Ok(Some(history))
     }
 
-    /// Begins a run in which the source of this name fills the folders `targets`. A message that has left one of the
-    /// `expiring` folders at the source counts as new, or it would expire here although its user has taken it out.
-    pub fn open(&mut self, source: &str, targets: &[FolderKey], expiring: &[FolderKey], account: &Replicated) {
+    /// Begins a run of the source of this name. Only a message that leaves one of the folders `targets` there will
+    /// count as moved.
+    pub fn open(&mut self, source: &str, targets: &[FolderKey], account: &Replicated) {
         let source = short(blake3::hash(source.as_bytes()));
         self.source = source;
         for &target in targets {
@@ -138,12 +150,39 @@ impl History {
                 self.note(Fact::Filled(source, target));
             }
         }
-        let filled = self.filled.iter().filter(|(other, _)| *other == source).map(|(_, folder)| *folder);
-        self.origins = filled.filter(|folder| !expiring.contains(folder)).collect();
+        self.origins = self.filled.iter().filter(|(other, _)| *other == source).map(|(_, folder)| *folder).collect();
 
         for (folder, hash) in account.copies() {
             self.copies.entry((hash, folder)).or_default().present += 1;
         }
+    }
+
+    /// The folders with mail that this source has lost, if it has the `present` ones.
+    pub fn vanished(&self, present: &[FolderKey]) -> Vec<Vanished> {
+        let present = BTreeSet::from_iter(present.iter().copied());
+        let mut counts = BTreeMap::from_iter(self.origins.difference(&present).map(|key| (*key, 0)));
+        for ((_, folder), _) in self.copies.iter().filter(|(_, copies)| copies.recorded > 0) {
+            counts.entry(*folder).and_modify(|count| *count += 1);
+        }
+
+        counts.retain(|_, count| *count > 0);
+        let vanished = |(key, messages)| Some(Vanished { key, id: self.placed(key)?, messages });
+        counts.into_iter().filter_map(vanished).collect()
+    }
+
+    /// Whether an earlier run has brought this message from that folder.
+    pub fn has_recorded(&self, hash: Digest, folder: FolderKey) -> bool {
+        self.copies.get(&(hash, folder)).is_some_and(|copies| copies.recorded > 0)
+    }
+
+    /// The source's `folder` continues the `former` one.
+    pub fn add_renamed(&mut self, folder: FolderKey, former: FolderKey) {
+        self.renamed.insert(folder, former);
+    }
+
+    /// The key that a folder had before all renames at the source.
+    pub fn first_key(&self, folder: FolderKey) -> FolderKey {
+        self.renamed.get(&folder).copied().unwrap_or(folder)
     }
 
     /// Begins the folder with the number `at` of the source.
@@ -218,13 +257,15 @@ impl History {
 
     /// The id of the folder that the last run has filled for this one.
     pub fn placed(&self, folder: FolderKey) -> Option<u64> {
-        self.placed.get(&(self.source, folder)).copied()
+        self.placed.get(&(self.source, self.first_key(folder))).copied()
     }
 
-    /// This run fills the folder with this `id`.
+    /// This run fills the folder with this `id`. That two keys share it shows a rename to the next run.
     pub fn add_placed(&mut self, folder: FolderKey, id: u64) {
-        if self.placed.get(&(self.source, folder)) != Some(&id) {
-            self.note(Fact::Placed(self.source, folder, id));
+        for key in [self.first_key(folder), folder] {
+            if self.placed.get(&(self.source, key)) != Some(&id) {
+                self.note(Fact::Placed(self.source, key, id));
+            }
         }
     }
 

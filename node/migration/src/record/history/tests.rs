@@ -19,8 +19,8 @@ fn settle(history: &mut History) {
 fn run(history: &mut History, source: &str, listing: &str) -> String {
     reopen(history);
     let folders = Vec::from_iter(listing.split(' ').map(|word| (word.as_bytes()[0], &word.as_bytes()[1..])));
-    let targets = Vec::from_iter(folders.iter().map(|(name, _)| [*name; 8]));
-    history.open(source, &targets, &[[b'j'; 8]], &Replicated::default());
+    let targets = Vec::from_iter(folders.iter().filter(|(name, _)| *name != b'j').map(|(name, _)| [*name; 8]));
+    history.open(source, &targets, &Replicated::default());
 
     for (at, (name, messages)) in folders.iter().enumerate() {
         history.enter(at, [*name; 8], *name == b'*');
