@@ -327,6 +327,14 @@ fn a_folder_that_is_renamed_at_the_source_stays_one_folder() {
         let reply = imap.ok(&format!("STATUS {folder} (MESSAGES UNSEEN)")).unwrap().text();
         assert!(reply.contains(&format!("MESSAGES {status}")), "{reply}");
     }
+
+    // Little of the old mail is left in one folder, and another is discarded.
+    rename("Other", "Open");
+    fs::remove_file(root.join(".Open/cur/4.host:2,S")).unwrap();
+    rename("Customers.A", "Trash.A");
+    [("Open", 8), ("Open", 9), ("Trash.A", 10)].into_iter().for_each(|(folder, number)| add(folder, number));
+    assert_eq!(import(), 3);
+    assert_eq!(["Other", "Trash/A"].map(|it| imap.ok(&format!("EXAMINE {it}")).unwrap().exists()), [Some(3), Some(1)]);
 }
 
 #[test]

@@ -377,6 +377,9 @@ fn a_grown_message_replaces_its_beginning_and_one_that_begins_alike_does_not() {
     let mut kept = world.mail(BOB);
     kept.sort();
     assert_eq!(kept, ["INBOX: last", "INBOX: lastelse\r\n", "INBOX: lastmore\r\n"]);
+
+    // It only has their date.
+    assert!(!import(BOB, "third", &[&message("", "another, and the longest")], 1).contains("both are kept"));
 }
 
 #[test]

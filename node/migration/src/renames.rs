@@ -76,7 +76,10 @@ impl Renames<'_> {
         let by_children = || {
             let mut children = self.found.iter().filter(|(child, _)| is_within(child, planned));
             let parent = children.find_map(|(child, name)| name.strip_suffix(child.get(planned.len()..)?));
-            parent.filter(|parent| !self.planned.keys().any(|other| is_within(other, parent)))
+            parent.filter(|parent| {
+                let has_other = |(other, name): (&&str, &&str)| is_within(name, parent) && !is_within(other, planned);
+                !self.planned.keys().any(|other| is_within(other, parent)) && !self.found.iter().any(has_other)
+            })
         };
         match self.found.get(planned) {
             Some(name) => Some(*name),
@@ -145,5 +148,6 @@ mod tests {
         assert_eq!(names("Clients Clients/A=2 Clients/New", "Proj Proj/A", None), "Proj Proj/A Proj/New");
         assert_eq!(names("Work=1 Done Done/A=2 Done/New", "Work Work/A", None), "Work Done Work/A Done/New");
         assert_eq!(names("Work/B=3 Done Done/A=2", "Work Work/A Work/B", None), "Work/B Done Work/A");
+        assert_eq!(names("Old/A=2 Old/X Now/B=3 Now/X", "All All/A All/B", None), "All/A Old/X All/B Now/X");
     }
 }

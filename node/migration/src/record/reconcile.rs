@@ -192,14 +192,32 @@ impl Repair<'_> {
     /// message from another file, so it stays.
     pub fn report_unrecorded(&mut self, scope: &Scope<'_>, growth: &Growth) -> Result<(), ClientError> {
         let grown = growth.grown();
-        scope.each(self.node, |Stored { folder, item, origin, .. }| {
-            if matches!(origin, Unmatched | Moved)
-                && growth.may_continue(item.size, item.internal_date)
-                && !digest(&item).is_some_and(|hash| grown.contains_key(&hash))
+        let (mut suspects, mut copied) = (Vec::new(), Vec::new());
+        scope.each(self.node, |Stored { folder, item, origin, .. }| match origin {
+            New => copied.push(item),
+            Unmatched | Moved
+                if growth.may_continue(item.size, item.internal_date)
+                    && !digest(&item).is_some_and(|hash| grown.contains_key(&hash)) =>
             {
+                suspects.push((folder, item));
+            }
+            _ => {}
+        })?;
+
+        // Some programs give all messages one date. Only the first half is compared: a cut changes how an end is read.
+        let halves = BTreeSet::from_iter(suspects.iter().map(|(_, item)| item.size.div_ceil(2)));
+        let dates = HashSet::<i64>::from_iter(suspects.iter().map(|(_, item)| item.internal_date));
+        let mut begun = HashSet::new();
+        for item in copied.iter().filter(|item| dates.contains(&item.internal_date)) {
+            begun.extend(beginnings(self.node, item, &halves)?);
+        }
+        for (folder, item) in suspects {
+            let half = beginnings(self.node, &item, &BTreeSet::from([item.size.div_ceil(2)]))?;
+            if half.iter().all(|hash| begun.contains(hash)) {
                 self.report.note(format!("{}, UID {}", folder.name, item.uid), UNRECORDED);
             }
-        })
+        }
+        Ok(())
     }
 }
 

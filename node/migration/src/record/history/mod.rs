@@ -175,6 +175,11 @@ impl History {
         self.copies.get(&(hash, folder)).is_some_and(|copies| copies.recorded > 0)
     }
 
+    /// The same for any folder.
+    pub fn has_recorded_anywhere(&self, hash: Digest) -> bool {
+        self.of(hash).any(|(_, copies)| copies.recorded > 0)
+    }
+
     /// The source's `folder` continues the `former` one.
     pub fn add_renamed(&mut self, folder: FolderKey, former: FolderKey) {
         self.renamed.insert(folder, former);
