@@ -312,8 +312,7 @@ fn a_folder_that_is_renamed_at_the_source_stays_one_folder() {
     }
     fs::remove_dir_all(root.join(".Gone")).unwrap();
     // That it has the only message of Gone does not make it Gone.
-    add("Other", 0);
-    add("Other", 4);
+    [0, 4, 11, 12].into_iter().for_each(|number| add("Other", number));
 
     for (number, from, to) in [(6, "Proj", "Clients"), (7, "Clients", "Customers")] {
         rename(from, to);
@@ -323,18 +322,18 @@ fn a_folder_that_is_renamed_at_the_source_stays_one_folder() {
         assert_eq!(import(), 0);
         assert!(imap.ok(&format!("STATUS {to} (MESSAGES)")).is_err());
     }
-    for (folder, status) in [("Proj", "3 UNSEEN 1"), ("Proj/A", "1 UNSEEN 0"), ("Other", "1 UNSEEN 0")] {
+    for (folder, status) in [("Proj", "3 UNSEEN 1"), ("Proj/A", "1 UNSEEN 0"), ("Other", "3 UNSEEN 0")] {
         let reply = imap.ok(&format!("STATUS {folder} (MESSAGES UNSEEN)")).unwrap().text();
         assert!(reply.contains(&format!("MESSAGES {status}")), "{reply}");
     }
 
     // Little of the old mail is left in one folder, and another is discarded.
     rename("Other", "Open");
-    fs::remove_file(root.join(".Open/cur/4.host:2,S")).unwrap();
+    [4, 11, 12].into_iter().for_each(|it| fs::remove_file(root.join(format!(".Open/cur/{it}.host:2,S"))).unwrap());
     rename("Customers.A", "Trash.A");
     [("Open", 8), ("Open", 9), ("Trash.A", 10)].into_iter().for_each(|(folder, number)| add(folder, number));
     assert_eq!(import(), 3);
-    assert_eq!(["Other", "Trash/A"].map(|it| imap.ok(&format!("EXAMINE {it}")).unwrap().exists()), [Some(3), Some(1)]);
+    assert_eq!(["Other", "Trash/A"].map(|it| imap.ok(&format!("EXAMINE {it}")).unwrap().exists()), [Some(5), Some(1)]);
 }
 
 #[test]
