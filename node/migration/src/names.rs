@@ -94,7 +94,15 @@ pub fn expiring(here: &[FolderItem]) -> impl Iterator<Item = &FolderItem> {
     here.iter().filter(|folder| expires(folder.special_use))
 }
 
-/// Whether it is the use of one of those two.
+/// Whether a folder of the source can be an earlier one under a new name. One that has moved below Trash was deleted:
+/// that is how mail programs do it.
+pub fn may_be_renamed(target: &Target, here: &[FolderItem]) -> bool {
+    target.special_use.is_none()
+        && here.iter().all(|it| it.name != target.name)
+        && !expiring(here).any(|top| is_within(&target.name, &top.name))
+}
+
+/// Whether it is the use of the trash or the junk folder.
 pub fn expires(special_use: Option<FolderUse>) -> bool {
     matches!(special_use, Some(FolderUse::Trash | FolderUse::Junk))
 }

@@ -2,11 +2,10 @@
 //! Clients would split it. So a new folder of the source continues one that has vanished there, if it has its mail.
 
 use super::intake::Intake;
-use super::names::{Target, expiring};
+use super::names::{Target, may_be_renamed};
 use super::record::{hash, key_of};
 use super::report::Report;
 use super::source::{Digest, Role, Source, SourceFolder, Stop, Taken};
-use model::mailbox::name::is_within;
 use node_server::admin::FolderItem;
 use node_server::limits::IMPORT_RENAME_SAMPLE;
 use std::cmp::Reverse;
@@ -33,9 +32,7 @@ impl Intake {
                         history.add_renamed(key, former.key);
                     }
                 }
-                None if folder.role == Some(Role::All) || target.special_use.is_some() => {}
-                // Mail programs delete a folder by moving it there.
-                None if expiring(here).any(|top| is_within(&target.name, &top.name)) => {}
+                None if folder.role == Some(Role::All) || !may_be_renamed(target, here) => {}
                 None => unknown.push((at, key)),
             }
         }
@@ -51,12 +48,12 @@ impl Intake {
         let Some(history) = &mut self.record.history else { return Ok(()) };
         let mut candidates = Vec::new();
         for (key, sample) in &samples {
-            for &former in &vanished {
-                // A renamed folder begins with its old mail, and has more of that than of other folders' mail.
-                let is_its = |hash: &&Digest| history.has_recorded(**hash, former.key);
-                let shared = sample.iter().filter(is_its).count();
-                let known = sample.iter().filter(|hash| history.has_recorded_anywhere(**hash)).count();
-                if sample.first().as_ref().is_some_and(is_its) && 2 * shared > known {
+            // A renamed folder begins with its old mail, and has more of that than of other folders' mail.
+            let Some(&first) = sample.first() else { continue };
+            let known = sample.iter().filter(|hash| history.has_recorded_anywhere(**hash)).count();
+            for &former in vanished.iter().filter(|former| history.has_recorded(first, former.key)) {
+                let shared = sample.iter().filter(|hash| history.has_recorded(**hash, former.key)).count();
+                if 2 * shared > known {
                     candidates.push((shared, *key, former));
                 }
             }

@@ -174,6 +174,11 @@ fn a_rerun_brings_only_what_is_new_at_the_source() {
     said(hosts.import(""));
     assert_eq!(hosts.subjects(ANN, "Back"), ["again", "renamed", "unsent"]);
 
+    fs::rename(maildir.join(".Renamed"), maildir.join(".Trash.Renamed")).unwrap();
+    hosts.deliver(".Trash.Renamed/cur/19.h:2,", "discarded");
+    said(hosts.import(""));
+    assert_eq!(hosts.subjects(ANN, "Trash/Renamed"), ["discarded"]);
+
     let (mut sieve, mut replies) = (TcpStream::connect(hosts.node.address("managesieve")).unwrap(), String::new());
     write!(sieve, "AUTHENTICATE \"PLAIN\" \"{ANN_IN_SASL}\"\r\nDELETESCRIPT \"rules\"\r\nLOGOUT\r\n").unwrap();
     sieve.read_to_string(&mut replies).unwrap();

@@ -133,8 +133,7 @@ impl Record {
             return self.history.as_ref()?.placed(key_of(&target.name, target.special_use));
         };
         let number = brought.folder(&source.levels);
-        let is_new = target.special_use.is_none() && here.iter().all(|it| it.name != target.name);
-        brought.target(number).or_else(|| brought.renamed_from(number).filter(|_| is_new))
+        brought.target(number).or_else(|| brought.renamed_from(number).filter(|_| names::may_be_renamed(target, here)))
     }
 
     /// Whether an earlier run has subscribed to the folder with this `id`, from which its user may have unsubscribed.

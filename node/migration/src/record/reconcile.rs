@@ -205,16 +205,20 @@ impl Repair<'_> {
         })?;
 
         // Some programs give all messages one date. Only the first half is compared: a cut changes how an end is read.
-        let halves = BTreeSet::from_iter(suspects.iter().map(|(_, item)| item.size.div_ceil(2)));
-        let dates = HashSet::<i64>::from_iter(suspects.iter().map(|(_, item)| item.internal_date));
-        let mut begun = HashSet::new();
-        for item in copied.iter().filter(|item| dates.contains(&item.internal_date)) {
-            begun.extend(beginnings(self.node, item, &halves)?);
-        }
+        let sizes = BTreeSet::from_iter(suspects.iter().map(|(_, item)| item.size.div_ceil(2)));
+        let mut by_half = HashMap::<Hash, Vec<String>>::new();
         for (folder, item) in suspects {
-            let half = beginnings(self.node, &item, &BTreeSet::from([item.size.div_ceil(2)]))?;
-            if half.iter().all(|hash| begun.contains(hash)) {
-                self.report.note(format!("{}, UID {}", folder.name, item.uid), UNRECORDED);
+            if let Some(half) = beginnings(self.node, &item, &BTreeSet::from([item.size.div_ceil(2)]))?.pop() {
+                by_half.entry(half).or_default().push(format!("{}, UID {}", folder.name, item.uid));
+            }
+        }
+
+        for item in copied {
+            if by_half.is_empty() {
+                break;
+            }
+            for hash in beginnings(self.node, &item, &sizes)? {
+                by_half.remove(&hash).into_iter().flatten().for_each(|place| self.report.note(place, UNRECORDED));
             }
         }
         Ok(())

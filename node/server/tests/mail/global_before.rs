@@ -56,6 +56,8 @@ async fn an_account_does_not_forward_what_the_script_stops() {
         let (node, sink) = start(Vec::new()).await;
         let forward = Some(Forward { targets: vec!["ann@home.example".into()], keeps_copy });
         change(&node, DirectoryCommand::SetForward { account: node.world.accounts[0].0, forward }).await;
+        // The account has no folders yet.
+        send(&node, &[ANN.0], "dotted", "250").await;
         for (subject, reply) in [("exe", REJECTED), ("noise", "250"), ("review", "250"), ("good", "250")] {
             send(&node, &[ANN.0], subject, reply).await;
         }

@@ -134,7 +134,7 @@ impl<'a> Comparison<'a> {
     /// Takes known bytes under a new name for a message that has left its former place: first in the same folder.
     pub fn finish(self) -> &'a mut Brought {
         let Comparison { brought, missing, mut strays, expiring, .. } = self;
-        let Brought { head, entries, moved, expected, news, with_news, is_changed, .. } = &mut *brought;
+        let Brought { head, entries, moved, first_moves, expected, news, with_news, is_changed, .. } = &mut *brought;
         let place = |(_, at): (Digest, usize)| entries.get(at).map(|entry| ((entry.hash, entry.folder), at));
         let mut by_folder = Index(missing.0.into_iter().filter_map(place).collect());
         let mut is_new = |name: Digest, at: Option<usize>| {
@@ -150,6 +150,7 @@ impl<'a> Comparison<'a> {
             Index(by_folder.0.into_iter().filter(|it| stays(&it.1)).map(|(it, at)| (it.0, at)).collect());
         strays.retain(|&(hash, folder, name)| {
             let at = anywhere.take(hash);
+            first_moves.entry(folder).or_insert(at.and_then(former));
             if let Some(former) = at.and_then(former) {
                 *moved.entry((former, folder)).or_default() += 1;
             }

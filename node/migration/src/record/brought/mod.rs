@@ -36,6 +36,8 @@ pub struct Brought {
     at_source: BTreeSet<u32>,
     /// How many it has found in another folder of the source than before, by the two folders.
     moved: BTreeMap<(u32, u32), u64>,
+    /// For each folder with new or moved mail, where the first of that was before.
+    first_moves: BTreeMap<u32, Option<u32>>,
     /// Sent to the node, and not yet known to be stored.
     sent: Vec<Entry>,
     /// Found in the current folder here, whose flags are not yet set.
@@ -119,16 +121,18 @@ impl Brought {
         self.head.folders.get(folder as usize)?.id
     }
 
-    /// The id of the folder here whose original has vanished from the source, if this one continues it: the mail that
-    /// has moved between the two is most of what has left the one, and most of what has moved into the other.
+    /// The id of the folder here whose original has vanished from the source, if this one continues it: it begins with
+    /// that one's mail, has got most of what has left there, and has got less from others.
     pub fn renamed_from(&self, folder: u32) -> Option<u64> {
-        let into = Vec::from_iter(self.moved.iter().filter(|((_, to), _)| *to == folder));
-        let (&(former, _), &count) = into.iter().copied().max_by_key(|(_, count)| **count)?;
-        let arrived: u64 = into.iter().map(|(_, count)| **count).sum();
+        let former = (*self.first_moves.get(&folder)?)?;
+        let count = self.moved.get(&(former, folder))?;
+        let arrived: u64 = self.moved.iter().filter(|((_, to), _)| *to == folder).map(|(_, count)| count).sum();
         let left: u64 = self.moved.range((former, 0)..=(former, u32::MAX)).map(|(_, count)| count).sum();
 
-        let is_renamed = !self.at_source.contains(&former) && 2 * count > arrived.max(left);
-        self.target(former).filter(|_| is_renamed)
+        // After an earlier rename, the original lives on under another name.
+        let id = self.target(former)?;
+        let has_vanished = self.at_source.iter().all(|other| self.target(*other) != Some(id));
+        (has_vanished && 2 * count > arrived.max(left)).then_some(id)
     }
 
     /// Whether a run has subscribed to the folder here with this `id`.
