@@ -21,5 +21,4 @@ for manifest in */Cargo.toml */*/Cargo.toml; do
   # Cargo rejects a manifest that names a missing target, even one that it does not build.
   for program in "$crate/src/main.rs" "$crate"/benches/*.rs "$crate/tests/main.rs"; do stub "$program" 'fn main() {}'; done
 done
-# openraft needs the code of cluster/no-histogram.
-cp --recursive --parents Cargo.toml Cargo.lock .cargo cluster/no-histogram "$skeleton"
+cp --recursive --parents Cargo.toml Cargo.lock .cargo "$skeleton"

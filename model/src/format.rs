@@ -154,6 +154,8 @@ pub enum Feature {
     RelayOauth,
     /// An account remembers what imports have brought into it.
     ImportHistory,
+    /// A candidate names the leader that has handed over to it.
+    NamedTransfers,
 }
 
 impl Feature {
@@ -194,7 +196,7 @@ impl Feature {
             ReapCursor | ArchivedRecipients | DomainRename | Brands => 20,
             Detours | FallbackCertificates | RelayRules => 20,
             InvitationSenders | Colleagues | Subscriptions | MailedAlarms => 20,
-            LastPlaces | EndingAccess | RelayOauth | ImportHistory => 21,
+            LastPlaces | EndingAccess | RelayOauth | ImportHistory | NamedTransfers => 21,
         }
     }
 

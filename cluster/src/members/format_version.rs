@@ -6,8 +6,9 @@ use crate::limits::FORMAT_CHECK_INTERVAL;
 use crate::node::context::NodeContext;
 use model::directory::members::MemberCommand;
 use model::directory::view;
-use model::{FORMAT, GroupId, Reply};
+use model::{FORMAT, Feature, GroupId, Reply};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use storage::Store;
 
 /// Rejects the start of a release that cannot read what the other nodes have written, according to the local directory.
@@ -32,6 +33,8 @@ pub async fn run(context: Arc<NodeContext>) {
                 let (active, spoken) = (rows.active_format, FORMAT);
                 tracing::error!("{}", StartError::Outdated { active, spoken });
             }
+            context.peer_client.names_transfers.store(Feature::NamedTransfers.is_in(rows.active_format), Relaxed);
+
             let common = rows.members().map(|(_, row)| row.facts.format).min().unwrap_or(rows.active_format);
             if common > rows.active_format && context.leads(GroupId::DIRECTORY) {
                 raise(&context, common).await;

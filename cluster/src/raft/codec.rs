@@ -1,4 +1,4 @@
-//! The encoding of openraft's values: how log entries, the vote and the applied position are stored on disk.
+//! How log entries are stored on disk and sent.
 //!
 //! A log entry is a fixed header followed by the proposal exactly as its proposer encoded it, so that append and
 //! replication never encode again. Everything else goes through `model::codec`, which versions its values.
@@ -8,11 +8,12 @@
 //! kind    = 0 blank | 1 proposal: the encoded entry | 2 membership: the encoded membership
 //! ```
 
-use crate::raft::types::{DecodeError, LogEntry, LogId, LogPayload, Member, Proposal};
+use crate::raft::form;
+use crate::raft::types::{DecodeError, LeaderId, LogEntry, LogId, LogPayload, Membership, Proposal};
 use bytes::{BufMut, Bytes, BytesMut};
 use model::BodyHash;
+use openraft::EntryPayload;
 use openraft::vote::RaftLeaderId;
-use openraft::{EntryPayload, Membership};
 use serde::{Serialize, de::DeserializeOwned};
 use std::io;
 
@@ -22,8 +23,6 @@ const KIND_BLANK: u8 = 0;
 const KIND_PROPOSAL: u8 = 1;
 const KIND_MEMBERSHIP: u8 = 2;
 
-type LeaderId = openraft::alias::LeaderIdOf<crate::raft::types::TypeConfig>;
-
 /// Encodes a log entry.
 pub fn encode_entry(entry: &LogEntry) -> Bytes {
     let membership;
@@ -31,7 +30,7 @@ pub fn encode_entry(entry: &LogEntry) -> Bytes {
         EntryPayload::Blank => (KIND_BLANK, &[]),
         EntryPayload::Normal(proposal) => (KIND_PROPOSAL, proposal.encoded()),
         EntryPayload::Membership(value) => {
-            membership = model::codec::encode(value);
+            membership = form::encode(value);
             (KIND_MEMBERSHIP, &membership)
         }
     };
@@ -52,7 +51,7 @@ pub fn decode_entry(record: &Bytes) -> Result<LogEntry, DecodeError> {
     let payload: LogPayload = match kind {
         KIND_BLANK if payload.is_empty() => EntryPayload::Blank,
         KIND_PROPOSAL => EntryPayload::Normal(Proposal::decode(payload)?),
-        KIND_MEMBERSHIP => EntryPayload::Membership(decode(&payload)?),
+        KIND_MEMBERSHIP => EntryPayload::Membership(form::decode(&payload)?),
         _ => return Err(DecodeError::new(format!("unknown kind {kind}"))),
     };
     Ok(openraft::Entry { log_id, payload })
@@ -97,15 +96,15 @@ pub fn decode_record(record: &[u8]) -> io::Result<Option<model::Entry>> {
 }
 
 /// The membership in a log record; `None` when it holds something else.
-pub fn decode_membership(record: &[u8]) -> Result<Option<Membership<u64, Member>>, DecodeError> {
+pub fn decode_membership(record: &[u8]) -> Result<Option<Membership>, DecodeError> {
     let (kind, _) = decode_head(record)?;
     match record.get(HEAD_BYTES..) {
-        Some(payload) if kind == KIND_MEMBERSHIP => decode(payload).map(Some),
+        Some(payload) if kind == KIND_MEMBERSHIP => form::decode(payload).map(Some),
         _ => Ok(None),
     }
 }
 
-/// Encodes a vote, a position or a membership.
+/// Encodes a value of ours. Those of openraft have a [`form`].
 pub fn encode<T: Serialize>(value: &T) -> Bytes {
     Bytes::from(model::codec::encode(value))
 }
@@ -118,6 +117,7 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::raft::types::Member;
     use model::directory::DirectoryCommand;
     use model::{Command, Entry, NodeId, OperationId};
     use proptest::prelude::*;

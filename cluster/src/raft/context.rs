@@ -10,7 +10,6 @@ use crate::raft::network::heartbeat_batch::HeartbeatBatches;
 use crate::raft::network::heartbeat_ticker::HeartbeatTicker;
 use crate::raft::network::rpc::PeerClient;
 use crate::raft::types::Member;
-use crate::runtime::Instant;
 use crate::transport::Transport;
 use crate::watch::Changes;
 use model::{GroupId, NodeId};
@@ -74,8 +73,6 @@ pub struct ReplicaContext {
     pub heartbeat_batches: Arc<HeartbeatBatches>,
     /// Triggers the heartbeats of all local leaders.
     pub heartbeat_ticker: Arc<HeartbeatTicker>,
-    /// When this process opened the group.
-    pub opened: Instant,
 }
 
 /// The progress of the replay of the logs.
@@ -157,7 +154,6 @@ impl ReplicaContext {
             peer_client: shared.peer_client.clone(),
             heartbeat_batches: shared.heartbeat_batches.clone(),
             heartbeat_ticker: shared.heartbeat_ticker.clone(),
-            opened: Instant::now(),
         })
     }
 

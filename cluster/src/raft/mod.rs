@@ -6,7 +6,7 @@
 //! one replica         replica, membership, read_index, compact
 //! sending             rpc, pipeline, commit_delay, heartbeat_batch, snapshot_sender
 //! receiving           service, append_receiver, snapshot_receiver
-//! both                message
+//! both                message, form
 //! timing              heartbeat_ticker, timing, timers, pace, pulse, rest_call
 //! old data            history, consult, fence, replace, relation
 //! witness             confirmation, release_trigger, seen_terms
@@ -16,6 +16,7 @@ mod checksums;
 pub mod codec;
 mod completion;
 mod context;
+mod form;
 pub(crate) mod group;
 pub(crate) mod group_figures;
 mod history;

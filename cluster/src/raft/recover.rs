@@ -7,18 +7,17 @@
 
 use crate::limits::READ_BYTES_MAX;
 use crate::raft::codec;
-use crate::raft::types::{LeaderId, LogEntry, LogId, Member, Proposal, StoredMembership, Vote};
+use crate::raft::form;
+use crate::raft::types::{LeaderId, LogEntry, LogId, Member, Membership, Proposal, StoredMembership, Vote};
 use model::{Entry, NodeId, UnixMillis};
+use openraft::EntryPayload;
 use openraft::entry::RaftEntry;
 use openraft::vote::RaftLeaderId;
-use openraft::{EntryPayload, Membership};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::mpsc::channel;
 use storage::{Done, GroupLog, GroupState, LogRecord};
-
-type Config = Membership<u64, Member>;
 
 /// Entries searched from the end of a log for one that has a time.
 const NEWEST_SOUGHT_MAX: u64 = 64;
@@ -58,12 +57,12 @@ pub struct Takeover {
 /// Examines the log and rows of `replica`; `None` when it has neither. Blocks.
 pub fn find(log: &GroupLog, state: &GroupState, replica: u64) -> io::Result<Option<Found>> {
     let bounds = log.bounds()?;
-    let purged: Option<LogId> = bounds.purged.as_deref().map(codec::decode).transpose()?;
+    let purged: Option<LogId> = bounds.purged.as_deref().map(form::decode).transpose()?;
     let logged = bounds.last.map(|(_, record)| codec::decode_log_id(&record)).transpose()?;
-    let applied: Option<LogId> = state.applied().map(|(_, position)| codec::decode(&position)).transpose()?;
+    let applied: Option<LogId> = state.applied().map(|(_, position)| form::decode(&position)).transpose()?;
     let Some(last) = logged.max(purged).max(applied) else { return Ok(None) };
     let vote: Option<Vote> =
-        log.read_vote()?.filter(|bytes| !bytes.is_empty()).as_deref().map(codec::decode).transpose()?;
+        log.read_vote()?.filter(|bytes| !bytes.is_empty()).as_deref().map(form::decode).transpose()?;
     let configs = configs(log, state, applied.map(|applied| applied.index))?;
     let known = configs.last();
     Ok(Some(Found {
@@ -80,10 +79,10 @@ pub fn find(log: &GroupLog, state: &GroupState, replica: u64) -> io::Result<Opti
 }
 
 /// The applied membership and every later one in the log. Any of them may be in effect.
-fn configs(log: &GroupLog, state: &GroupState, applied: Option<u64>) -> io::Result<Vec<Config>> {
+fn configs(log: &GroupLog, state: &GroupState, applied: Option<u64>) -> io::Result<Vec<Membership>> {
     let mut configs = Vec::new();
     if let Some(bytes) = state.membership() {
-        let stored: StoredMembership = codec::decode(&bytes)?;
+        let stored: StoredMembership = form::decode(&bytes)?;
         configs.push(stored.membership().clone());
     }
     let mut next = applied.map_or(0, |applied| applied + 1);
@@ -98,7 +97,7 @@ fn configs(log: &GroupLog, state: &GroupState, applied: Option<u64>) -> io::Resu
 }
 
 /// With one or two voters each majority has all of them; in a joint configuration both sets need one.
-fn is_in_every_majority(config: &Config, replica: u64) -> bool {
+fn is_in_every_majority(config: &Membership, replica: u64) -> bool {
     config.get_joint_config().iter().any(|voters| voters.contains(&replica) && voters.len() <= 2)
 }
 
@@ -130,7 +129,7 @@ pub fn take_over(
         }
         return Err(io::Error::other("the log has grown since the recovery was planned"));
     }
-    wait(|done| log.save_vote(codec::encode(&Vote::new(term, replica)), done))?;
+    wait(|done| log.save_vote(form::encode(&Vote::new(term, replica)), done))?;
     let member = Member { node, address: String::new() };
     let alone = Membership::new(vec![BTreeSet::from([replica])], BTreeMap::from([(replica, member)]));
     let alone = EntryPayload::Membership(alone.map_err(io::Error::other)?);

@@ -17,6 +17,14 @@ impl async_runtime::Instant for Instant {
     fn now() -> Self {
         Instant::now()
     }
+
+    fn checked_add(&self, duration: Duration) -> Option<Self> {
+        Instant::checked_add(self, duration)
+    }
+
+    fn checked_sub(&self, duration: Duration) -> Option<Self> {
+        Instant::checked_sub(self, duration)
+    }
 }
 
 impl AsyncRuntime for Runtime {

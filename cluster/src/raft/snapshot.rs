@@ -5,8 +5,8 @@
 //! a sender has storage pin a fresh, later one.
 
 use crate::limits::BODIES_PER_REQUEST_MAX;
-use crate::raft::codec;
 use crate::raft::completion::completed;
+use crate::raft::form;
 use crate::raft::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
 use model::BodyHash;
 use openraft::alias::SnapshotOf;
@@ -20,7 +20,7 @@ use storage::{Bodies, GroupState, Install};
 /// Buffer for copying a body.
 const COPY_BUFFER_BYTES: usize = 64 * 1024;
 
-/// The content of a snapshot. Boxed: openraft keeps a ring of 4,096 commands per group, and one kind of command holds this.
+/// The content of a snapshot.
 pub enum SnapshotData {
     /// Nothing was applied yet.
     Nothing,
@@ -72,8 +72,8 @@ impl Snapshots {
     pub async fn install(&self, meta: &SnapshotMeta, data: SnapshotData) -> io::Result<()> {
         let refused = || io::Error::new(io::ErrorKind::InvalidInput, "empty snapshot");
         let last = meta.last_log_id.ok_or_else(refused)?;
-        let membership = Some(codec::encode(&meta.last_membership));
-        let position = Position { index: last.index, position: codec::encode(&last), membership };
+        let membership = Some(form::encode(&meta.last_membership));
+        let position = Position { index: last.index, position: form::encode(&last), membership };
         let install = match data {
             SnapshotData::Nothing => return Err(refused()),
             SnapshotData::Received(install) => *install,
@@ -142,8 +142,8 @@ impl Pinned {
 
 /// The metadata of a pinned state.
 pub fn meta_of(position: Option<&[u8]>, membership: Option<&[u8]>) -> io::Result<SnapshotMeta> {
-    let last_log_id: Option<LogId> = position.map(codec::decode).transpose()?;
-    let last_membership: Option<StoredMembership> = membership.map(codec::decode).transpose()?;
+    let last_log_id: Option<LogId> = position.map(form::decode).transpose()?;
+    let last_membership: Option<StoredMembership> = membership.map(form::decode).transpose()?;
     Ok(SnapshotMeta { last_log_id, last_membership: last_membership.unwrap_or_default() })
 }
 
@@ -152,14 +152,5 @@ impl RaftSnapshotBuilder<TypeConfig> for Snapshots {
 
     async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<TypeConfig, SnapshotData>> {
         self.build().await
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    /// Each byte more is 4 KiB of memory per group.
-    #[test]
-    fn snapshot_data_does_not_widen_the_command_ring() {
-        assert!(size_of::<super::SnapshotData>() <= 2 * size_of::<usize>());
     }
 }

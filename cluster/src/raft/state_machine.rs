@@ -6,9 +6,9 @@
 use crate::health::metrics::Counters;
 use crate::limits::{APPLY_ENTRIES_MAX, READ_BYTES_MAX};
 use crate::raft::checksums::Checksums;
-use crate::raft::codec;
 use crate::raft::completion::completed;
 use crate::raft::context::{Replay, ReplicaContext};
+use crate::raft::form;
 use crate::raft::snapshot::{SnapshotData, Snapshots, meta_of};
 use crate::raft::types::{ApplyResponse, LogEntry, LogId, SnapshotMeta, StoredMembership, TypeConfig};
 use crate::watch::Changes;
@@ -98,7 +98,7 @@ impl StateMachine {
 
 impl Batch {
     fn push(&mut self, entry: LogEntry, responder: Option<ApplyResponder<TypeConfig>>) {
-        let (index, position) = (entry.log_id.index, codec::encode(&entry.log_id));
+        let (index, position) = (entry.log_id.index, form::encode(&entry.log_id));
         let mut item = ApplyItem { index, position, entry: None, membership: None };
         let mut is_proposal = false;
         match entry.payload {
@@ -113,7 +113,7 @@ impl Batch {
             }
             EntryPayload::Membership(membership) => {
                 let stored = StoredMembership::new(Some(entry.log_id), membership);
-                item.membership = Some(codec::encode(&stored));
+                item.membership = Some(form::encode(&stored));
             }
         }
         self.items.push(item);

@@ -4,7 +4,7 @@
 use crate::raft::runtime::Runtime;
 use bytes::Bytes;
 use model::{Entry, NodeId, Reply};
-use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::{fmt, io};
 
@@ -28,6 +28,12 @@ pub type LogId = openraft::alias::LogIdOf<TypeConfig>;
 pub type LeaderId = openraft::alias::LeaderIdOf<TypeConfig>;
 /// A vote.
 pub type Vote = openraft::alias::VoteOf<TypeConfig>;
+/// The response to a request for a vote or a pre-vote.
+pub type VoteResponse = openraft::raft::VoteResponse<TypeConfig>;
+/// The response to entries or to a heartbeat.
+pub type AppendResponse = openraft::raft::AppendResult<TypeConfig>;
+/// A group's members.
+pub type Membership = openraft::Membership<u64, Member>;
 /// A group's members, and the entry that set them.
 pub type StoredMembership = openraft::alias::StoredMembershipOf<TypeConfig>;
 /// The metadata of a snapshot.
@@ -121,18 +127,6 @@ impl PartialEq for Proposal {
     }
 }
 
-impl Serialize for Proposal {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.encoded.serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for Proposal {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Proposal::decode(Bytes::deserialize(deserializer)?).map_err(de::Error::custom)
-    }
-}
-
 /// The result of applying an entry: empty for the entries that consensus adds itself.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct ApplyResponse(pub Option<Reply>);

@@ -19,6 +19,11 @@ impl Instant {
         Instant::now().saturating_duration_since(*self)
     }
 
+    /// The moment so long after; `None` when the clock cannot represent it.
+    pub fn checked_add(&self, duration: Duration) -> Option<Self> {
+        self.0.checked_add(duration).map(Instant)
+    }
+
     /// The moment so long before; `None` when the clock cannot represent it.
     pub fn checked_sub(&self, duration: Duration) -> Option<Self> {
         self.0.checked_sub(duration).map(Instant)

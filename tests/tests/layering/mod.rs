@@ -19,7 +19,6 @@ const NOT_IN_MAIL_CRATES: &[&str] =
 
 /// Per crate: the crates of this workspace it may depend on, and libraries it must not.
 const CRATES: &[(&str, &[&str], &[&str])] = &[
-    ("base2histogram", &[], &["openraft"]),
     ("faults", &[], &["tokio", "serde", "rocksdb", "openraft", "quinn", "ractor"]),
     (
         "model",

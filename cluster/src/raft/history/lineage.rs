@@ -4,6 +4,7 @@
 //! a span also names the first proposal of its term. A span without one proves nothing about the entries before it.
 
 use crate::limits::{LINEAGE_BLANK_SPANS_MAX, LINEAGE_SPANS_MAX};
+use crate::raft::form;
 use crate::raft::types::{LeaderId, LogEntry, LogId};
 use model::{OperationId, UnixMillis};
 use openraft::EntryPayload;
@@ -14,6 +15,7 @@ use std::ops::Range;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
     first: u64,
+    #[serde(with = "form")]
     leader: LeaderId,
     opening: Opening,
 }

@@ -18,6 +18,7 @@ pub use testimony::{Electorate, Inquiry, Testimonies};
 use crate::health::history::Fence;
 use crate::limits::READ_BYTES_MAX;
 use crate::raft::codec;
+use crate::raft::form;
 use crate::raft::types::{LogId, Vote};
 use faults::Fault;
 use lineage::Span;
@@ -72,8 +73,8 @@ impl History {
 
     /// Brings vote and lineage in line with the log on disk, while no replica runs on it. Blocks.
     pub(in crate::raft) fn reload(&self) -> io::Result<()> {
-        let vote: Option<Vote> = self.log.read_vote()?.as_deref().map(codec::decode).transpose()?;
-        let purged: Option<LogId> = self.log.bounds()?.purged.as_deref().map(codec::decode).transpose()?;
+        let vote: Option<Vote> = self.log.read_vote()?.as_deref().map(form::decode).transpose()?;
+        let purged: Option<LogId> = self.log.bounds()?.purged.as_deref().map(form::decode).transpose()?;
         let applied = self.applied();
         let mut lineage = self.standing.lock().lineage.clone();
         lineage.truncate_after(applied.map(|applied| applied.index));
@@ -96,7 +97,7 @@ impl History {
     }
 
     fn applied(&self) -> Option<LogId> {
-        codec::decode(&self.state.applied()?.1).ok()
+        form::decode(&self.state.applied()?.1).ok()
     }
 
     /// The replica's standing, as of its last applied entry.

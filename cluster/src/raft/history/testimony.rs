@@ -2,6 +2,7 @@
 
 use super::lineage::Lineage;
 use crate::health::quorum::is_majority;
+use crate::raft::form;
 use crate::raft::types::{LeaderId, LogId};
 use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
@@ -19,8 +20,10 @@ pub struct Mark {
     pub replica: u64,
     /// Rises when the replica has recovered from a loss, which voids its earlier marks.
     pub incarnation: u64,
+    #[serde(with = "form")]
     pub vote: Option<LeaderId>,
     /// A committed entry in its log.
+    #[serde(with = "form")]
     pub committed: Option<LogId>,
 }
 

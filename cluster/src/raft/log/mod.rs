@@ -13,6 +13,7 @@ pub(super) mod compaction_trigger;
 use crate::limits::{LOG_CACHE_BYTES_MAX, READ_BYTES_MAX};
 use crate::raft::codec;
 use crate::raft::completion::{completed, completed_blocking};
+use crate::raft::form;
 use crate::raft::history::History;
 use crate::raft::log::cache::LogCache;
 use crate::raft::log::commit_delay::CommitDelay;
@@ -83,11 +84,6 @@ impl Log {
         self.shared.state.lock().last
     }
 
-    /// Whether this replica's last vote is for another one.
-    pub fn voted_for_another(&self, replica: u64) -> bool {
-        self.shared.state.lock().vote.is_some_and(|vote| vote.leader_id.node_id != replica)
-    }
-
     async fn read(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<LogEntry>> {
         let here = self.shared.state.lock().cache.read(range.clone(), bytes_max);
         if !here.is_empty() || range.is_empty() {
@@ -120,9 +116,9 @@ impl Log {
 impl State {
     fn load(log: &GroupLog) -> io::Result<Self> {
         let bounds = log.bounds()?;
-        let purged: Option<LogId> = bounds.purged.as_deref().map(codec::decode).transpose()?;
+        let purged: Option<LogId> = bounds.purged.as_deref().map(form::decode).transpose()?;
         let last = bounds.last.map(|(_, record)| codec::decode_log_id(&record)).transpose()?;
-        let vote = log.read_vote()?.as_deref().map(codec::decode).transpose()?;
+        let vote = log.read_vote()?.as_deref().map(form::decode).transpose()?;
         let first = purged.map_or(0, |purged| purged.index + 1);
         Ok(State { vote, purged, first, last: last.or(purged), cache: LogCache::new(LOG_CACHE_BYTES_MAX) })
     }
@@ -196,7 +192,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        completed(|done| self.shared.log.save_vote(codec::encode(vote), done)).await?;
+        completed(|done| self.shared.log.save_vote(form::encode(vote), done)).await?;
         self.shared.state.lock().vote = Some(*vote);
         self.shared.history.standing().vote = Some(vote.leader_id);
         Ok(())
@@ -260,7 +256,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         // purge on a full disk.
         let _ = crate::runtime::blocking_with(&self.shared.history, |history| history.save()).await;
         let log = self.shared.log.clone();
-        completed_blocking(move |done| log.purge(upto.index, codec::encode(&upto), done)).await
+        completed_blocking(move |done| log.purge(upto.index, form::encode(&upto), done)).await
     }
 }
 

@@ -1,8 +1,9 @@
 //! Outgoing heartbeats in batches: those of all groups to one peer within a few milliseconds share one call.
 
 use crate::limits::{HEARTBEAT_BATCH_WINDOW, HEARTBEATS_QUEUED_MAX};
-use crate::raft::network::message::{AppendResponse, Heartbeat};
+use crate::raft::network::message::Heartbeat;
 use crate::raft::network::rpc::PeerClient;
+use crate::raft::types::AppendResponse;
 use crate::runtime::{Instant, sleep};
 use crate::transport::CallError;
 use model::NodeId;

@@ -4,12 +4,11 @@
 //! log.
 
 use crate::raft::codec;
-use crate::raft::types::{DecodeError, LogId, SnapshotMeta, TypeConfig, Vote};
+use crate::raft::form;
+use crate::raft::types::{AppendResponse, DecodeError, LogId, SnapshotMeta, TypeConfig, Vote};
 use bytes::Bytes;
 use model::{BodyHash, GroupId};
-use openraft::raft::{
-    AppendEntriesRequest, StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, TransferLeaderResponse, VoteRequest};
 use serde::{Deserialize, Serialize};
 
 /// The replica that a message is for.
@@ -26,12 +25,23 @@ pub struct ReplicaAddress {
 pub struct VoteCall {
     /// The replica that votes.
     pub to: ReplicaAddress,
-    /// The candidate's request.
-    pub request: VoteRequest<TypeConfig>,
+    #[serde(with = "form")]
+    vote: Vote,
+    /// The candidate's last entry.
+    #[serde(with = "form")]
+    pub last: Option<LogId>,
+    mandate: Mandate,
 }
 
-/// The response to a [`VoteCall`].
-pub type VoteResponse = openraft::raft::VoteResponse<TypeConfig>;
+/// Whether a leader has handed over to a candidate. Its followers then vote although it has their lease.
+#[derive(Debug, Serialize, Deserialize)]
+enum Mandate {
+    None,
+    /// Before [`model::Feature::NamedTransfers`].
+    Unnamed,
+    /// The followers of a later leader keep its lease, or a delayed transfer would make its reads stale (I10).
+    Of(#[serde(with = "form")] Vote),
+}
 
 /// A leader transfers its leadership.
 #[derive(Debug, Serialize, Deserialize)]
@@ -39,6 +49,7 @@ pub struct TransferCall {
     /// The replica that receives the message.
     pub to: ReplicaAddress,
     /// The new leader, and the last entry that it needs.
+    #[serde(with = "form")]
     pub request: TransferLeaderRequest<TypeConfig>,
 }
 
@@ -48,14 +59,14 @@ pub type TransferResponse = TransferLeaderResponse<TypeConfig>;
 /// Entries to append; one frame of an append stream, whose header is the [`ReplicaAddress`].
 #[derive(Debug, Serialize, Deserialize)]
 pub struct AppendRequest {
+    #[serde(with = "form")]
     vote: Vote,
+    #[serde(with = "form")]
     previous: Option<LogId>,
+    #[serde(with = "form")]
     commit: Option<LogId>,
     entries: Vec<Bytes>,
 }
-
-/// The response to an [`AppendRequest`] or a [`Heartbeat`].
-pub type AppendResponse = StreamAppendResult<TypeConfig>;
 
 /// A heartbeat: an append without entries.
 #[derive(Debug, Serialize, Deserialize)]
@@ -63,10 +74,13 @@ pub struct Heartbeat {
     /// The follower.
     pub to: ReplicaAddress,
     /// The leader's vote.
+    #[serde(with = "form")]
     pub vote: Vote,
     /// The last entry that is known to match.
+    #[serde(with = "form")]
     pub previous: Option<LogId>,
     /// The last committed entry.
+    #[serde(with = "form")]
     pub commit: Option<LogId>,
 }
 
@@ -79,8 +93,10 @@ pub struct SnapshotHeader {
     /// The replica that installs it.
     pub to: ReplicaAddress,
     /// The leader's vote.
+    #[serde(with = "form")]
     pub vote: Vote,
     /// The metadata of the snapshot.
+    #[serde(with = "form")]
     pub meta: SnapshotMeta,
 }
 
@@ -101,7 +117,30 @@ pub enum SnapshotReply {
     /// Requests these bodies, which are missing.
     Missing(Vec<BodyHash>),
     /// The snapshot is installed, or a higher vote was seen.
-    Installed(Vote),
+    Installed(#[serde(with = "form")] Vote),
+}
+
+impl VoteCall {
+    /// `may_name` tells whether every node understands [`Mandate::Of`].
+    pub fn new(to: ReplicaAddress, request: &VoteRequest<TypeConfig>, may_name: bool) -> Self {
+        let mandate = match request.leadership_transfer_from {
+            None => Mandate::None,
+            Some(leader) if may_name => Mandate::Of(leader),
+            Some(_) => Mandate::Unnamed,
+        };
+        VoteCall { to, vote: request.vote, last: request.last_log_id, mandate }
+    }
+
+    /// The request, for a voter whose vote is `own`.
+    pub fn request(&self, own: Vote) -> VoteRequest<TypeConfig> {
+        let leadership_transfer_from = match self.mandate {
+            Mandate::None => None,
+            // A successor stands in the term after its leader's.
+            Mandate::Unnamed => (self.vote.leader_id.term == own.leader_id.term + 1).then_some(own),
+            Mandate::Of(leader) => Some(leader),
+        };
+        VoteRequest { vote: self.vote, last_log_id: self.last, leadership_transfer_from }
+    }
 }
 
 impl AppendRequest {

@@ -8,7 +8,6 @@ pub(super) mod consult;
 pub(super) mod heartbeat_batch;
 pub(super) mod heartbeat_ticker;
 pub(super) mod intake;
-pub(super) mod lease_guard;
 pub(super) mod message;
 pub(super) mod pipeline;
 pub(super) mod pulse;
@@ -20,14 +19,13 @@ pub(super) mod snapshot_sender;
 
 use crate::limits::{BACKOFF_MAX, BACKOFF_MIN, STREAM_OPEN_TIMEOUT};
 use crate::raft::codec;
+use crate::raft::form::{self, HasForm};
 use crate::raft::log::commit_delay::{CommitDelay, FollowerDelay};
 use crate::raft::network::heartbeat_batch::HeartbeatBatches;
-use crate::raft::network::message::{
-    Heartbeat, ReplicaAddress, TransferCall, TransferResponse, VoteCall, VoteResponse,
-};
+use crate::raft::network::message::{Heartbeat, ReplicaAddress, TransferCall, TransferResponse, VoteCall};
 use crate::raft::network::rpc::{PeerClient, rpc_error};
 use crate::raft::snapshot::SnapshotData;
-use crate::raft::types::{Member, TypeConfig, Vote};
+use crate::raft::types::{AppendResponse, Member, TypeConfig, Vote, VoteResponse};
 use crate::runtime::Instant;
 use crate::transport::{CallError, Service};
 use faults::Fault;
@@ -36,16 +34,13 @@ use model::{GroupId, NodeId};
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderError,
-    TransferLeaderRequest, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, SnapshotResponse, TransferLeaderError, TransferLeaderRequest, VoteRequest};
 use openraft::{OptionalSend, alias::SnapshotOf};
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 use std::future::Future;
 use std::iter;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 /// Creates the connections of one group.
@@ -109,17 +104,12 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
 type RpcResult<T> = Result<T, RPCError<TypeConfig>>;
 
 impl Connection {
-    async fn call<A: DeserializeOwned>(
-        &self,
-        service: Service,
-        request: &impl Serialize,
-        option: &RPCOption,
-    ) -> RpcResult<A> {
+    async fn call<A: HasForm>(&self, service: Service, request: &impl Serialize, option: &RPCOption) -> RpcResult<A> {
         let deadline = Instant::now() + self.peer_client.liveness.timeout(self.node, option.soft_ttl());
         let called = async {
             let answer =
                 self.peer_client.transport()?.call(self.node, service, codec::encode(request), deadline).await?;
-            codec::decode(&answer).map_err(|error| CallError::Unknown(error.to_string()))
+            form::decode(&answer).map_err(|error| CallError::Unknown(error.to_string()))
         };
         called.await.map_err(rpc_error)
     }
@@ -133,7 +123,8 @@ impl Connection {
         if !self.peer_client.may_canvass(self.node, self.to.group).await {
             return Err(rpc_error(CallError::Unreachable("the peer has not confirmed this replica's history".into())));
         }
-        self.call(service, &VoteCall { to: self.to, request }, option).await
+        let may_name = self.peer_client.names_transfers.load(Relaxed);
+        self.call(service, &VoteCall::new(self.to, &request, may_name), option).await
     }
 }
 
@@ -154,17 +145,17 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> RpcResult<AppendEntriesResponse<TypeConfig>> {
+    ) -> RpcResult<AppendResponse> {
         let mut answers = self.stream_append(futures::stream::iter([request]), option).await?;
         let answer = answers.next().await;
-        answer.ok_or_else(|| rpc_error(CallError::Unknown("no response to an append request".into())))?.map(Into::into)
+        answer.ok_or_else(|| rpc_error(CallError::Unknown("no response to an append request".into())))?
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         mut requests: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, RpcResult<BoxStream<'s, RpcResult<StreamAppendResult<TypeConfig>>>>>
+    ) -> BoxFuture<'s, RpcResult<BoxStream<'s, RpcResult<AppendResponse>>>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
@@ -194,7 +185,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
             let opened = async { self.peer_client.transport()?.open(self.node, Service::Append, head, deadline).await };
             let opened = opened.await;
             if opened.is_err() && faults::planted(Fault::UnreachableCounted) {
-                return Ok(requests.take(1).map(|request| Ok(Ok(lease_guard::end_of(&request)))).boxed());
+                return Ok(requests.take(1).map(|request| Ok(Ok(pipeline::end_of(&request)))).boxed());
             }
             let (peer_client, node) = (self.peer_client.clone(), self.node);
             // Every node reads its copy of the directory without a barrier.

@@ -2,12 +2,11 @@
 //! and the bytes of unanswered requests are limited.
 
 use crate::limits::UNANSWERED_BYTES_MAX;
-use crate::raft::codec;
+use crate::raft::form;
 use crate::raft::log::commit_delay::{FollowerDelay, Sent};
-use crate::raft::network::lease_guard::{LeaseGuard, end_of};
-use crate::raft::network::message::{AppendRequest, AppendResponse};
+use crate::raft::network::message::AppendRequest;
 use crate::raft::network::rpc::rpc_error;
-use crate::raft::types::{LogId, TypeConfig};
+use crate::raft::types::{AppendResponse, LogId, TypeConfig};
 use crate::runtime::JoinHandle;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use futures::{Stream, StreamExt};
@@ -17,7 +16,7 @@ use openraft::raft::AppendEntriesRequest;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
-/// The responses to `requests` in order, except those that the next one repeats. Dropping the stream ends the sending.
+/// The responses to `requests` in order. Dropping the stream ends the sending.
 pub fn run<S>(
     requests: S,
     duplex: Duplex,
@@ -28,9 +27,8 @@ where
 {
     let Duplex { sender, receiver } = duplex;
     let (sent, room) = mpsc::unbounded_channel();
-    let lease_guard = LeaseGuard::default();
-    let pump = Pump(crate::runtime::spawn(pump(lease_guard.track(requests), sender, sent, delay)));
-    let answers = Answers { receiver, lease_guard, room, _pump: pump };
+    let pump = Pump(crate::runtime::spawn(pump(requests, sender, sent, delay)));
+    let answers = Answers { receiver, room, _pump: pump };
     futures::stream::unfold(Some(answers), |answers| async move {
         let mut answers = answers?;
         match answers.next().await {
@@ -44,25 +42,25 @@ where
     })
 }
 
+/// The last entry that a replica has after it has accepted a request.
+pub fn end_of(request: &AppendEntriesRequest<TypeConfig>) -> Option<LogId> {
+    request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id)
+}
+
 struct Answers {
     receiver: FrameReceiver,
-    lease_guard: LeaseGuard,
     /// The permit of each unanswered request; their number is bounded by the semaphore.
     room: mpsc::UnboundedReceiver<OwnedSemaphorePermit>,
     _pump: Pump,
 }
 
 impl Answers {
-    /// The next response to deliver; `None` once every request has one and no more will follow.
+    /// The next response; `None` once every request has one and no more will follow.
     async fn next(&mut self) -> Result<Option<AppendResponse>, CallError> {
-        self.lease_guard.consumed();
-        while let Some(frame) = self.receiver.next().await? {
+        if let Some(frame) = self.receiver.next().await? {
             // The request was sent before its response arrived, so its permit is in the queue.
             drop(self.room.try_recv());
-            let answer = codec::decode(&frame).map_err(|error| CallError::Unknown(error.to_string()))?;
-            if self.lease_guard.deliver(&answer) {
-                return Ok(Some(answer));
-            }
+            return form::decode(&frame).map(Some).map_err(|error| CallError::Unknown(error.to_string()));
         }
         match self.room.is_closed() && self.room.is_empty() {
             true => Ok(None),

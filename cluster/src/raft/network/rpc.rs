@@ -5,6 +5,7 @@ use crate::health::load::Load;
 use crate::health::peer_liveness::PeerLiveness;
 use crate::limits::{LATE_RESPONSE_TIMEOUT, REST_REFUSED_FOR, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
 use crate::raft::codec;
+use crate::raft::form;
 use crate::raft::history::Histories;
 use crate::raft::network::intake::Intake;
 use crate::raft::network::message::{Heartbeat, HeartbeatResponses};
@@ -22,6 +23,7 @@ use parking_lot::{Mutex, RwLock};
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
@@ -36,6 +38,8 @@ pub struct PeerClient {
     rest_refused_at: Mutex<BTreeMap<NodeId, Instant>>,
     /// What the replicas here and on the peers have acknowledged.
     pub histories: Histories,
+    /// Whether the cluster's format has [`model::Feature::NamedTransfers`].
+    pub names_transfers: AtomicBool,
     /// The proposals that this node works on.
     pub load: Arc<Load>,
     /// Bodies in transfer to replicas on other nodes.
@@ -68,6 +72,7 @@ impl Default for PeerClient {
             last_inquiries: LastInquiries::default(),
             rest_refused_at: Mutex::default(),
             histories: Histories::default(),
+            names_transfers: AtomicBool::default(),
             load: load.clone(),
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),
@@ -107,7 +112,7 @@ impl PeerClient {
         patience: Duration,
     ) -> Result<HeartbeatResponses, CallError> {
         let response = self.timed_call(node, Service::Heartbeats, codec::encode(heartbeats), patience).await?;
-        codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
+        form::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
     }
 
     /// Exchanges pulses with `node`. Without them, groups that it is a member of do not rest. A late response

@@ -15,10 +15,11 @@ use std::time::Duration;
 pub fn replica() -> Result<Config, ConfigError> {
     let config = Config {
         cluster_name: "mailnode".into(),
-        // Limits calls and sets the interval at which timers are checked. Heartbeats are triggered by the node's
-        // `HeartbeatTicker`.
+        // Only limits calls. Heartbeats are triggered by the node's `HeartbeatTicker`.
         heartbeat_interval: millis(REPLICA_CALL_TIMEOUT),
         enable_heartbeat: false,
+        // `Replica::update_election_timer` decides.
+        enable_elect: false,
         election_timeout_min: millis(ELECTION_TIMEOUT_MIN),
         election_timeout_max: millis(ELECTION_TIMEOUT_MAX),
         enable_pre_vote: Some(true),

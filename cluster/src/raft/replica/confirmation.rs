@@ -3,8 +3,8 @@
 //! A confirmation of another history says nothing about the witness's entries after the fork, of which it may have the
 //! last copy (I19). So each one carries its lineage.
 
-use crate::raft::codec;
 use crate::raft::context::ReplicaContext;
+use crate::raft::form;
 use crate::raft::history::Lineage;
 use crate::raft::replica::Replica;
 use crate::raft::types::{LogId, StoredMembership};
@@ -44,7 +44,7 @@ impl Replica {
         let context = self.context();
         let _alone = context.installing.try_lock().ok()?;
         let (index, position) = context.state.confirmable()?;
-        let position: LogId = codec::decode(&position).ok()?;
+        let position: LogId = form::decode(&position).ok()?;
         if context.history.fence().is_some() {
             return None;
         }
@@ -70,7 +70,7 @@ impl ReplicaContext {
     /// The index of the last applied membership, and its voters and learners with their nodes.
     pub fn applied_members(&self) -> io::Result<(u64, BTreeMap<u64, NodeId>)> {
         let Some(bytes) = self.state.membership() else { return Ok((0, BTreeMap::new())) };
-        let stored: StoredMembership = codec::decode(&bytes)?;
+        let stored: StoredMembership = form::decode(&bytes)?;
         let members = stored.membership().nodes().map(|(replica, member)| (*replica, member.node)).collect();
         Ok((stored.log_id().as_ref().map_or(0, |log_id| log_id.index), members))
     }

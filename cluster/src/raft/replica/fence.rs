@@ -51,8 +51,9 @@ impl Replica {
     async fn adopt(&self, leader: LeaderId) {
         let vote = Vote::new(leader.term, leader.node_id + u64::from(leader.node_id == self.context().replica));
         let last_log_id = self.context().history.standing().lineage.last();
-        // The next review repeats what has failed.
-        let request = VoteRequest { vote, last_log_id, leadership_transfer: true };
+
+        // As a transfer by the present leader it passes that one's lease. The next review repeats what has failed.
+        let request = VoteRequest { vote, last_log_id, leadership_transfer_from: Some(self.vote()) };
         let _ = timeout(HISTORY_TIMEOUT, self.raft().vote(request)).await;
     }
 }

@@ -122,7 +122,9 @@ impl Replica {
 
     /// Whether this replica starts an election when its leader is silent. It votes either way.
     pub fn set_standing(&self, stands: bool) {
-        self.raft().runtime_config().elect(stands);
+        if std::mem::replace(&mut self.timers().is_eligible, stands) != stands {
+            self.update_election_timer();
+        }
     }
 
     /// Gives up the leadership in favour of voter `to`, without waiting for the consensus task. If that task is stuck

@@ -13,7 +13,7 @@ pub(super) mod timing;
 
 use crate::error::{ProposeError, StartError};
 use crate::health::status::{GroupStatus, ReplicaStatus, Role};
-use crate::limits::{ELECTION_TIMEOUT_MAX, RECOVERY_TIMEOUT};
+use crate::limits::RECOVERY_TIMEOUT;
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::history::Electorate;
 use crate::raft::log::Log;
@@ -22,8 +22,8 @@ use crate::raft::network::heartbeat_ticker::Ticked;
 use crate::raft::network::pulse::Pulsed;
 use crate::raft::replica::timers::Timers;
 use crate::raft::state_machine::StateMachine;
-use crate::raft::types::{ApplyResponse, LogId, Proposal, TypeConfig};
-use crate::runtime::{Instant, sleep_until, timeout_at};
+use crate::raft::types::{ApplyResponse, LogId, Proposal, TypeConfig, Vote};
+use crate::runtime::{Instant, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{GroupId, NodeId, Reply};
@@ -63,10 +63,6 @@ impl Replica {
         let is_empty = log.last().is_none() && context.state.applied().is_none();
         if is_empty && origin == Origin::Known {
             return Err(StartError::ReplicaLost { group: context.group, replica: context.replica });
-        }
-        if log.voted_for_another(context.replica) {
-            // Before it was stopped it may have granted that leader a lease, which openraft does not remember.
-            sleep_until(context.opened + ELECTION_TIMEOUT_MAX).await;
         }
         let config = Arc::new(config::replica().map_err(|error| context.failed(error))?);
         let peer_client = context.peer_client.clone();
@@ -237,6 +233,11 @@ impl Replica {
 
     pub(in crate::raft) fn metrics(&self) -> &MetricsWatch {
         &self.inner.metrics
+    }
+
+    /// The last vote that is durable.
+    pub(in crate::raft) fn vote(&self) -> Vote {
+        self.metrics().borrow_watched().vote
     }
 
     pub(in crate::raft) fn timers(&self) -> MutexGuard<'_, Timers> {

@@ -14,6 +14,8 @@ pub struct Timers {
     /// An election that has just begun gets time for its round trips.
     undisturbed_until: Instant,
     contact: Option<LeaderContact>,
+    /// Whether the node's health lets the replica stand for election.
+    pub is_eligible: bool,
     /// Meaningful while the replica leads.
     pub pace: Pace,
     /// The term and the nodes of the followers, while the replica leads and rests.
@@ -37,7 +39,7 @@ struct LeaderContact {
 impl Timers {
     pub fn new(now: Instant) -> Self {
         let pace = Pace::new(now, Duration::ZERO);
-        Timers { office: None, undisturbed_until: now, contact: None, pace, resting: None }
+        Timers { office: None, undisturbed_until: now, contact: None, is_eligible: true, pace, resting: None }
     }
 
     /// Starts anew when the vote or the role has changed. `allowance` is that of the farthest member.
@@ -88,7 +90,7 @@ impl Timers {
             let silence_max = if contact.rests { RESTING_SILENCE_MAX } else { LEADER_SILENCE_MAX };
             now >= contact.last + silence_max + contact.allowance
         };
-        now >= self.undisturbed_until && self.contact.is_none_or(is_over)
+        self.is_eligible && now >= self.undisturbed_until && self.contact.is_none_or(is_over)
     }
 
     fn current_contact(&self, now: Instant) -> Option<LeaderContact> {

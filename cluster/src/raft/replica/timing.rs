@@ -1,10 +1,9 @@
 //! Drives a replica's [`Timers`]: its election timer as a follower, and its heartbeats and rest as a leader.
 
-use crate::raft::network::message::VoteResponse;
 use crate::raft::replica::pace::{Followers, Pace, Step};
 use crate::raft::replica::timers::Timers;
 use crate::raft::replica::{Replica, only_voter};
-use crate::raft::types::Vote;
+use crate::raft::types::{Vote, VoteResponse};
 use crate::runtime::Instant;
 use faults::Fault;
 use model::NodeId;
@@ -31,7 +30,7 @@ impl Replica {
 
     /// A pulse of `node` claims that it leads in `term`; returns whether this replica follows it.
     pub(in crate::raft) fn record_pulse(&self, node: NodeId, term: u64) -> bool {
-        let vote = self.metrics().borrow_watched().vote;
+        let vote = self.vote();
         let allowance = self.context().peer_client.liveness.allowance(node);
         let is_current = vote.leader_id.term == term || faults::planted(Fault::AnyPulseVouches);
         let heeds = is_current && self.context().history.standing().heeds(node, vote.leader_id);
@@ -53,8 +52,7 @@ impl Replica {
             true => self.current_timers().pace.is_backed(now),
             false => self.timers().leader_is_vouched_for(now),
         };
-        let vote = self.metrics().borrow_watched().vote;
-        is_led.then(|| VoteResponse::new(vote, self.last_log_id(), false))
+        is_led.then(|| VoteResponse::new(self.vote(), self.last_log_id(), false))
     }
 
     /// The group is used: a leader sends heartbeats again, and for a while.
@@ -89,7 +87,12 @@ impl Replica {
     pub(in crate::raft) fn update_election_timer(&self) {
         let may_stand = self.current_timers().may_stand(Instant::now());
         let stands = may_stand && !self.leads() && self.context().history.standing().may_lead();
-        self.raft().runtime_config().tick(stands);
+
+        // Each call wakes the consensus task, which an idle group must not pay for at every tick.
+        let config = self.raft().runtime_config();
+        if config.is_elect_enabled() != stands {
+            config.elect(stands);
+        }
     }
 
     /// Whether to send heartbeats at this tick. A resting leader sends them when the node `checks` its groups.

@@ -19,6 +19,7 @@
 use crate::body_transfer::{self, FetchError};
 use crate::limits::{APPEND_REJECTED_DELAY, RELEASE_INTERVAL};
 use crate::raft::codec;
+use crate::raft::form;
 use crate::raft::network::message::AppendRequest;
 use crate::raft::network::rpc::PeerClient;
 use crate::raft::replica::Replica;
@@ -77,7 +78,7 @@ pub async fn run(
         // The log has recorded the bodies of these entries by now.
         drop(held.try_recv());
         let response = answer.map_err(|fatal| CallError::Unknown(fatal.to_string()))?;
-        sender.send(codec::encode(&response)).await?;
+        sender.send(form::encode(&response)).await?;
     }
     sender.finish()
 }

@@ -4,23 +4,22 @@
 use crate::limits::HEARTBEAT_SYNC_WAIT;
 use crate::raft::network::message::Heartbeat;
 use crate::raft::replica::Replica;
-use crate::raft::types::TypeConfig;
+use crate::raft::types::{AppendResponse, TypeConfig};
 use crate::runtime::{Instant, sleep};
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::RaftError;
-use openraft::raft::AppendEntriesResponse;
 
 impl Replica {
     /// Success promises the lease and nothing else: the leader counts no entry as replicated because of a heartbeat.
     pub(in crate::raft) async fn receive_heartbeat(
         &self,
         heartbeat: &Heartbeat,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RaftError<TypeConfig>> {
+    ) -> Result<AppendResponse, RaftError<TypeConfig>> {
         let received = Instant::now();
         tokio::select! {
             biased;
             response = self.raft().append_entries(heartbeat.request()) => response,
-            true = self.has_granted_lease(heartbeat, received) => Ok(AppendEntriesResponse::Success),
+            true = self.has_granted_lease(heartbeat, received) => Ok(Ok(heartbeat.previous)),
         }
     }
 

@@ -9,19 +9,20 @@ pub(super) mod snapshot_receiver;
 use crate::body_transfer::{self, BodiesRequest, FetchError};
 use crate::limits::{APPEND_REJECTED_DELAY, BODY_STREAMS_MAX, HEARTBEAT_RESPONSE_TIMEOUT, PUSHES_RECEIVED_MAX};
 use crate::raft::codec;
+use crate::raft::form::{self, HasForm};
 use crate::raft::network::message::{
-    AppendResponse, Heartbeat, HeartbeatResponses, ReplicaAddress, SnapshotHeader, TransferCall, VoteCall,
+    Heartbeat, HeartbeatResponses, ReplicaAddress, SnapshotHeader, TransferCall, VoteCall,
 };
 use crate::raft::network::rest_call::RestCall;
 use crate::raft::network::rpc::PeerClient;
 use crate::raft::replica::Replica;
+use crate::raft::types::AppendResponse;
 use crate::runtime::{sleep, timeout};
 use crate::transport::{CallError, Duplex, Service};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
 use model::NodeId;
-use openraft::raft::StreamAppendError;
-use serde::Serialize;
+use openraft::raft::AppendError;
 use std::sync::Arc;
 use storage::Bodies;
 use tokio::sync::Semaphore;
@@ -66,14 +67,15 @@ impl RaftService {
         match service {
             Service::Vote => {
                 let call: VoteCall = codec::decode(&request).map_err(text)?;
-                answer(self.voter(from, &call).await?.raft().vote(call.request).await)
+                let voter = self.voter(from, &call).await?;
+                answer(voter.raft().vote(call.request(voter.vote())).await)
             }
             Service::PreVote => {
                 let call: VoteCall = codec::decode(&request).map_err(text)?;
                 let voter = self.voter(from, &call).await?;
                 match voter.refuse_pre_vote() {
-                    Some(refusal) => Ok(codec::encode(&refusal)),
-                    None => answer(voter.raft().pre_vote(call.request).await),
+                    Some(refusal) => Ok(form::encode(&refusal)),
+                    None => answer(voter.raft().pre_vote(call.request(voter.vote())).await),
                 }
             }
             Service::Transfer => {
@@ -90,7 +92,7 @@ impl RaftService {
                 let heartbeats: Vec<Heartbeat> = codec::decode(&request).map_err(text)?;
                 let responses: HeartbeatResponses =
                     join_all(heartbeats.into_iter().map(|heartbeat| self.heartbeat(from, heartbeat))).await;
-                Ok(codec::encode(&responses))
+                Ok(form::encode(&responses))
             }
             _ => Err(format!("{service:?} is not a Raft call")),
         }
@@ -116,12 +118,10 @@ impl RaftService {
         // One slow group must not delay the responses of the others.
         let answered = timeout(HEARTBEAT_RESPONSE_TIMEOUT, replica.receive_heartbeat(&heartbeat)).await;
         let response = answered.ok()?.ok()?;
-        if response.is_conflict() {
-            heartbeat.previous?;
+        if let Err(AppendError::Conflict { .. }) = response {
             replica.lost_entries();
         }
-        let response = response.into_stream_result(heartbeat.previous, heartbeat.previous);
-        if !matches!(response, Err(StreamAppendError::HigherVote(_))) {
+        if !matches!(response, Err(AppendError::HigherVote(_))) {
             replica.record_heartbeat(from, heartbeat.vote);
         }
         Some(response)
@@ -136,7 +136,7 @@ impl RaftService {
         let replica = self.find(call.to)?;
         let history = &replica.context().history;
         self.peer_client.meet(from, call.to.group, history).await;
-        let may_vote = history.standing().may_vote_for(from, call.request.last_log_id);
+        let may_vote = history.standing().may_vote_for(from, call.last);
         if may_vote { Ok(replica) } else { Err(fenced(call.to)) }
     }
 
@@ -210,8 +210,8 @@ impl RaftService {
     }
 }
 
-fn answer<T: Serialize, E: ToString>(answered: Result<T, E>) -> Result<Bytes, String> {
-    answered.map(|answer| codec::encode(&answer)).map_err(text)
+fn answer<T: HasForm, E: ToString>(answered: Result<T, E>) -> Result<Bytes, String> {
+    answered.map(|answer| form::encode(&answer)).map_err(text)
 }
 
 fn fenced(to: ReplicaAddress) -> String {

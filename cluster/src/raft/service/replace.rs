@@ -9,6 +9,7 @@ use crate::limits::{READ_TIMEOUT, STREAM_OPEN_TIMEOUT};
 use crate::raft::codec;
 use crate::raft::completion::completed;
 use crate::raft::context::ReplicaContext;
+use crate::raft::form;
 use crate::raft::history::Lineage;
 use crate::raft::log::Log;
 use crate::raft::network::message::SnapshotReply;
@@ -23,11 +24,13 @@ use crate::transport::{CallError, Duplex, Service};
 use futures::TryStreamExt;
 use model::{GroupId, NodeId};
 use openraft::storage::{RaftLogReader, RaftStateMachine};
+use serde::{Deserialize, Serialize};
 use std::io;
 use storage::Install;
 
 /// The first frame of the source; the frames of a snapshot follow.
-type Offer = (SnapshotMeta, Lineage);
+#[derive(Serialize, Deserialize)]
+struct Offer(#[serde(with = "form")] SnapshotMeta, Lineage);
 
 /// The head of the stream: a group, and an entry that its state must include.
 pub(in crate::raft) type Request = (GroupId, Option<u64>);
@@ -44,7 +47,7 @@ pub(in crate::raft) async fn serve(
     let SnapshotData::Pinned(pinned) = snapshot.snapshot else { return Err(io::Error::other("no state").into()) };
     let mut lineage = context.history.standing().lineage.clone();
     lineage.truncate_after(snapshot.meta.last_log_id.map(|last| last.index));
-    let offer: Offer = (snapshot.meta, lineage);
+    let offer = Offer(snapshot.meta, lineage);
     duplex.sender.send(codec::encode(&offer)).await?;
     snapshot_sender::transfer(*pinned, &context.peer_client.catch_up, duplex).await?;
     Ok(())
@@ -74,7 +77,7 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
     let mut duplex = transport.open(source, Service::Replace, codec::encode(&request), deadline).await?;
     let offer = duplex.receiver.next().await?.ok_or_else(|| CallError::Unknown("no snapshot was offered".into()))?;
-    let (meta, lineage): Offer = codec::decode(&offer).map_err(io::Error::from)?;
+    let Offer(meta, lineage) = codec::decode(&offer).map_err(io::Error::from)?;
     let holder = meta.last_membership.membership().get_node(&context.replica);
     if holder.is_some_and(|member| member.node != context.member.node) {
         return Err(io::Error::other("the majority has given its id to a replica on another node").into());
@@ -100,7 +103,7 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     if has_lost {
         context.peer_client.histories.notice_divergence(context.group).await;
     }
-    Ok(switch(context, &mut machine, install, (meta, lineage)).await?)
+    Ok(switch(context, &mut machine, install, Offer(meta, lineage)).await?)
 }
 
 /// Entries that this replica did not know to be committed may have been acknowledged all the same.
@@ -126,7 +129,7 @@ async fn switch(
     // The log may have acknowledged entries after the snapshot, so the fence is on disk first.
     context.history.standing().raise_fence(IncidentKind::Diverged);
     blocking_with(&context.history, |history| history.save().map(|_| history.suspend(true))).await?;
-    let (meta, lineage) = offer;
+    let Offer(meta, lineage) = offer;
     let installed = machine.install_snapshot(&meta, SnapshotData::Received(Box::new(install.replacing_log()))).await;
     if installed.is_ok() {
         context.history.standing().restart(lineage);

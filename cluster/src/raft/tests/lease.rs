@@ -3,9 +3,10 @@
 
 use crate::error::{ProposeError, ReadError};
 use crate::limits::ELECTION_TIMEOUT_MAX;
-use crate::raft::codec;
 use crate::raft::completion::completed;
 use crate::raft::context::{Origin, ReplicaContext, SharedContext};
+use crate::raft::form;
+use crate::raft::network::message::{ReplicaAddress, VoteCall};
 use crate::raft::replica::Replica;
 use crate::raft::types::{Member, Proposal, Vote};
 use crate::runtime::Instant;
@@ -13,6 +14,7 @@ use crate::testing;
 use model::directory::DirectoryCommand;
 use model::{Command, Entry, GroupId, NodeId, OperationId, Reply};
 use openraft::ChangeMembers;
+use openraft::raft::VoteRequest;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -62,13 +64,28 @@ async fn a_leader_without_its_quorum_acknowledges_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_last_voted_for_another_takes_no_part_until_that_ones_lease_is_over() {
+async fn who_last_voted_for_another_votes_for_no_third_until_that_ones_lease_is_over() {
     let directory = tempfile::tempdir().unwrap();
     let store = testing::open_store(directory.path());
     let context = ReplicaContext::open(&store, NodeId(2), GroupId::DIRECTORY, 2, &SharedContext::default()).unwrap();
-    let vote = codec::encode(&Vote::new_committed(1, 1));
+    let vote = form::encode(&Vote::new_committed(1, 1));
     completed(|done| context.log.save_vote(vote, done)).await.unwrap();
+    let started = Instant::now();
     let replica = Replica::start(&context, Origin::Joiner).await.unwrap();
-    assert!(context.opened.elapsed() >= ELECTION_TIMEOUT_MAX);
+    while !replica.raft().vote(VoteRequest::new(Vote::new(2, 3), None)).await.unwrap().vote_granted {
+        crate::runtime::sleep(Duration::from_millis(10)).await;
+    }
+    assert!(started.elapsed() >= ELECTION_TIMEOUT_MAX);
     replica.stop().await;
+}
+
+#[test]
+fn a_delayed_transfer_does_not_pass_the_lease_of_a_later_leader() {
+    let (former, later) = (Vote::new_committed(1, 1), Vote::new_committed(2, 2));
+    let request = VoteRequest { vote: Vote::new(2, 3), last_log_id: None, leadership_transfer_from: Some(former) };
+    for may_name in [false, true] {
+        let call = VoteCall::new(ReplicaAddress { group: GroupId(1), replica: 4 }, &request, may_name);
+        assert_eq!(call.request(former), request);
+        assert_ne!(call.request(later).leadership_transfer_from, Some(later));
+    }
 }

@@ -8,7 +8,7 @@ use model::Flags;
 use model::mailbox::{MailboxCommand, NewMessage, maildir, view};
 use model::{AccountId, Command, Entry, FolderId, GroupId, NodeId, OperationId, Reply, txn};
 use openraft::async_runtime::WatchReceiver;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
+use openraft::raft::AppendEntriesRequest;
 use openraft::storage::RaftLogReader;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -99,7 +99,7 @@ async fn an_empty_replica_takes_over_a_snapshot_and_goes_on_from_the_log() {
     let request =
         AppendEntriesRequest::<TypeConfig> { vote, prev_log_id: Some(covered), entries, leader_commit: committed };
     let answer = follower.raft().append_entries(request).await.unwrap();
-    assert!(matches!(answer, AppendEntriesResponse::Success), "{answer:?}");
+    assert!(answer.is_ok(), "{answer:?}");
     let wait = follower.raft().wait(Some(Duration::from_secs(60)));
     wait.applied_index(Some(last), "the follower applies what followed").await.unwrap();
 
