@@ -44,7 +44,7 @@ pub use health::report::{CopyProgress, NodeHealth, NodeReport, Obstacle, Witness
 pub use health::status;
 pub use health::status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};
 pub use lifecycle::options::{Progress, StartOptions};
-pub use members::{Join, TokenError, Waiting};
+pub use members::{FindError, Join, TokenError, Waiting};
 pub use model::directory::zones::Zones;
 pub use node::abandoned::Abandoned;
 pub use node::delegation::{Delegated, DelegationError};

@@ -5,6 +5,7 @@ use crate::node::context::NodeContext;
 use crate::raft::{PeerClient, RaftService};
 use crate::replicas::LocalReplicas;
 use crate::routing::Router;
+use crate::transport::ServeError;
 use crate::transport::{Duplex, Handler, Service};
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -38,14 +39,14 @@ impl RpcHandler {
         let _ = self.context.set(Arc::downgrade(context));
     }
 
-    fn context(&self) -> Result<Arc<NodeContext>, String> {
+    fn context(&self) -> Result<Arc<NodeContext>, ServeError> {
         let context = self.context.get().and_then(Weak::upgrade);
-        context.ok_or_else(|| "the node is starting or stopping; try again".into())
+        context.ok_or(ServeError::NotRunning)
     }
 }
 
 impl Handler for RpcHandler {
-    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         Box::pin(async move {
             if RaftService::serves(service) {
                 return self.raft_service.call(from, service, request).await;
@@ -73,7 +74,7 @@ impl Handler for RpcHandler {
                 Service::Scrub => crate::repair::scrub::handle(&context, from, &request).await,
                 Service::Abandoned => crate::repair::sick::abandoned_exchange::handle(&context, &request).await,
                 Service::Question => context.questions.answer(request).await,
-                _ => Err(format!("node {} requested unsupported service {service:?}", from.0)),
+                _ => Err(ServeError::Unsupported(service)),
             }
         })
     }
@@ -85,14 +86,14 @@ impl Handler for RpcHandler {
             } else if Router::serves(service) {
                 self.router.serve(from, service, head, duplex).await;
             } else if service == Service::Delegate {
-                crate::node::delegation::serve(self.context(), from, &head, duplex).await;
+                crate::node::delegation::serve(self.context().ok(), from, &head, duplex).await;
             } else if let (Service::Detour | Service::BulkDetour, Ok(context)) = (service, self.context()) {
                 context.transport.serve_detour(self, &head, duplex).await;
             }
         })
     }
 
-    fn join(&self, binding: [u8; 32], request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn join(&self, binding: [u8; 32], request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         Box::pin(async move {
             let context = self.context()?;
             members::admit(&context, binding, &request).await

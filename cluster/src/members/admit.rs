@@ -5,6 +5,7 @@ use crate::members::join::{Admitted, JoinRequest, JoinResponse};
 use crate::members::peers;
 use crate::members::token::is_proved;
 use crate::node::context::NodeContext;
+use crate::transport::ServeError;
 use bytes::Bytes;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
@@ -17,11 +18,11 @@ const OUTDATED: &str = "this release is too old for the cluster; install the sam
 const NO_WITNESSES: &str = "the cluster's format is too old for a witness; upgrade every node first";
 
 /// Handles the request of a joining node on the connection that `binding` belongs to.
-pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, String> {
+pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, ServeError> {
     if request.is_empty() {
-        return Err("it is a probe of `mailnode cluster recover`".into());
+        return Err(ServeError::Declined("it is a probe of `mailnode cluster recover`"));
     }
-    let (request, is_witness) = JoinRequest::decode(request).map_err(|error| error.to_string())?;
+    let (request, is_witness) = JoinRequest::decode(request)?;
     let name = request.facts.name.clone();
     let answer = decide(context, binding, request, is_witness).await;
     match &answer {
@@ -39,7 +40,7 @@ async fn decide(context: &NodeContext, binding: [u8; 32], request: JoinRequest, 
     match check(context, binding, &request, is_witness).await {
         Ok(None) => {}
         Ok(Some(reason)) => return JoinResponse::Refused(reason),
-        Err(reason) => return JoinResponse::Later(reason),
+        Err(error) => return JoinResponse::Later(error.to_string()),
     }
     let JoinRequest { token, facts, .. } = request;
     let command = if is_witness {
@@ -62,14 +63,13 @@ async fn check(
     binding: [u8; 32],
     request: &JoinRequest,
     is_witness: bool,
-) -> Result<Option<String>, String> {
-    let rows = context.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
+) -> Result<Option<String>, ServeError> {
+    let rows = context.read(GroupId::DIRECTORY).await.map_err(ServeError::failed)?;
     let token = request.token;
     let looked_up = crate::runtime::blocking(move || {
         Ok::<_, model::ReadError>((view::token(&rows, token)?, view::active_format(&rows)?))
     });
-    let found = looked_up.await.map_err(|error| error.to_string())?;
-    let (token, format) = found.map_err(|error| error.to_string())?;
+    let (token, format) = looked_up.await??;
     let Some(token) = token else { return Ok(Some(UNKNOWN.into())) };
     if !is_proved(&token.key, &binding, &request.facts, is_witness, &request.proof) {
         return Ok(Some("invalid token secret".into()));

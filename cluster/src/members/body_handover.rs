@@ -5,6 +5,7 @@
 use crate::limits::{REPLACE_TIMEOUT, SALVAGE_BATCH_BODIES, SALVAGE_BATCH_BYTES};
 use crate::node::context::NodeContext;
 use crate::runtime::{Instant, blocking, blocking_with};
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join, join_all};
@@ -143,21 +144,20 @@ async fn confirming(context: &NodeContext, peers: Vec<NodeId>, request: Bytes) -
 }
 
 /// Verifies and repairs the bodies of a request. The response says whether all that rows name are sound now.
-pub async fn take_over_bodies(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
-    let (group, hashes): (GroupId, Vec<BodyHash>) = codec::decode(request).map_err(|error| error.to_string())?;
-    let rows = context.directory.rows().await.ok_or("the directory cannot be read")?;
+pub async fn take_over_bodies(context: &NodeContext, request: &[u8]) -> Result<Bytes, ServeError> {
+    let (group, hashes): (GroupId, Vec<BodyHash>) = codec::decode(request)?;
+    let rows = context.directory.rows().await.ok_or(ServeError::NoDirectory)?;
     if context.store.is_witness() || rows.is_witness(context.node) {
-        return Err("a witness keeps no bodies".into());
+        return Err(ServeError::Declined("a witness keeps no bodies"));
     }
-    let replica = context.group(group).and_then(|group| group.replica()).ok_or("no replica on this node")?;
+    let replica = context.group(group).and_then(|group| group.replica()).ok_or(ServeError::NoReplica(group))?;
     let id = replica.context().replica;
     if rows.has_dropped(group, id) || !replica.members().voters.contains(&id) {
-        return Err("the replica on this node is joining or leaving".into());
+        return Err(ServeError::Declined("the replica on this node is joining or leaving"));
     }
     let store = context.store.clone();
-    let unsound = blocking(move || store.unsound_among(&hashes)).await.map_err(|error| error.to_string())?;
-    context.body_repair.repair(&context.transport, unsound.clone()).await.map_err(|error| error.to_string())?;
-    let has_all =
-        unsound.is_empty() || !context.body_repair.lacks_any(unsound).await.map_err(|error| error.to_string())?;
+    let unsound = blocking(move || store.unsound_among(&hashes)).await?;
+    context.body_repair.repair(&context.transport, unsound.clone()).await?;
+    let has_all = unsound.is_empty() || !context.body_repair.lacks_any(unsound).await?;
     Ok(codec::encode(&has_all).into())
 }

@@ -15,6 +15,7 @@ use crate::limits::{
 };
 use crate::node::context::NodeContext;
 use crate::runtime::{Instant, beat, sleep};
+use crate::transport::ServeError;
 use crate::transport::{CallError, LinkFault, PeerStatus, Service};
 use bytes::Bytes;
 use faults::Fault;
@@ -82,8 +83,8 @@ pub fn own_links(context: &NodeContext) -> Links {
 }
 
 /// Handles a [`Probe`]. Reads memory only.
-pub fn answer_links(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
-    let Probe { links, .. } = codec::decode(request).map_err(|error| error.to_string())?;
+pub fn answer_links(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, ServeError> {
+    let Probe { links, .. } = codec::decode(request)?;
     context.links.record(from, links);
     Ok(codec::encode(&own_links(context)).into())
 }

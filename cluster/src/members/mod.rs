@@ -39,7 +39,7 @@ pub use format_version::check_supported;
 pub use health_check::run as check_health;
 pub use join::{Join, Waiting, check_belongs, join};
 pub use link_check::{answer_links, own_links};
-pub use operations::TokenError;
+pub use operations::{FindError, TokenError};
 pub use peer_discovery::known_members;
 pub use peers::{load as load_peers, load_addresses, load_witnesses, save as save_peers};
 pub use registration::register_founder;

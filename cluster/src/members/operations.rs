@@ -13,6 +13,7 @@ use crate::node::handle::Cluster;
 use crate::replicas::{DirectoryRows, PlacementInput, Step, lacks_room, waiting_for_room};
 use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::resolve;
+use crate::transport::{LinkFault, ResolveError};
 use futures::future::BoxFuture;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
@@ -34,13 +35,24 @@ pub enum TokenError {
     Propose(#[from] ProposeError),
     /// The system provides no random bytes.
     #[error("cannot get random bytes: {0}")]
-    Random(String),
+    Random(#[from] getrandom::Error),
+}
+
+/// Why a member was not found at an address.
+#[derive(Debug, thiserror::Error)]
+pub enum FindError {
+    /// The name is unknown.
+    #[error(transparent)]
+    Resolve(#[from] ResolveError),
+    /// Nothing answers there, or another node.
+    #[error(transparent)]
+    Link(#[from] LinkFault),
 }
 
 impl Cluster {
     /// Creates a token for one node, valid for a time: the text for [`crate::Join`]. It is stored nowhere else.
     pub async fn create_token(&self, valid: Duration) -> Result<String, TokenError> {
-        let (id, secret) = (random_bytes().map_err(TokenError::Random)?, random_bytes().map_err(TokenError::Random)?);
+        let (id, secret) = (random_bytes()?, random_bytes()?);
         let token = Token { fingerprint: self.ca_fingerprint(), id, secret };
         let valid_ms = u64::try_from(valid.as_millis()).unwrap_or(u64::MAX);
         let expires_at = self.context().clock.now().saturating_add(valid_ms);
@@ -103,20 +115,20 @@ impl Cluster {
     ///
     /// # Errors
     /// The reason why it was not reached.
-    pub async fn find_node(&self, node: NodeId, address: &str) -> Result<(), String> {
+    pub async fn find_node(&self, node: NodeId, address: &str) -> Result<(), FindError> {
         let transport = &self.context().transport;
-        let mut reason = format!("cannot resolve {address}");
+        let mut fault = LinkFault::NoAnswer(address.to_owned());
         for found in resolve(address).await? {
             let deadline = Instant::now() + FIND_NODE_TIMEOUT;
             while Instant::now() < deadline {
                 match transport.confirm_address(node, found).await {
                     Ok(()) => return Ok(()),
-                    Err(fault) => reason = fault.to_string(),
+                    Err(latest) => fault = latest,
                 }
                 sleep(DIAL_BACKOFF_MAX).await;
             }
         }
-        Err(reason)
+        Err(fault.into())
     }
 
     /// Every stored token, in the current directory.

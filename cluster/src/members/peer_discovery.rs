@@ -6,6 +6,7 @@ use crate::members::peers;
 use crate::node::context::NodeContext;
 use crate::replicas::DirectoryRows;
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::{Peer, Service};
 use bytes::Bytes;
 use futures::future::join_all;
@@ -15,8 +16,8 @@ use std::collections::BTreeMap;
 type Peers = BTreeMap<NodeId, Peer>;
 
 /// The members that this node knows, for another member.
-pub async fn known_members(context: &NodeContext) -> Result<Bytes, String> {
-    let rows = context.directory.rows().await.ok_or("the directory has not been replicated to this node yet")?;
+pub async fn known_members(context: &NodeContext) -> Result<Bytes, ServeError> {
+    let rows = context.directory.rows().await.ok_or(ServeError::NoDirectory)?;
     Ok(codec::encode(&peers::of(&rows)).into())
 }
 

@@ -4,6 +4,7 @@
 use crate::error::{ProposeError, StartError};
 use crate::limits::{PROPOSE_TIMEOUT, REGISTRATION_BACKOFF_MAX, REGISTRATION_BACKOFF_MIN};
 use crate::node::context::NodeContext;
+use crate::runtime::Doubling;
 use crate::runtime::runner::JobHandle;
 use crate::runtime::{self, Instant, sleep};
 use model::directory::members::MemberCommand;
@@ -11,6 +12,8 @@ use model::directory::row::NodeFacts;
 use model::directory::{DirectoryCommand, registry, view};
 use model::{Command, Feature, GroupId, NodeId, Refusal, Reply};
 use std::sync::Arc;
+
+const WAITS: Doubling = Doubling::new(REGISTRATION_BACKOFF_MIN, REGISTRATION_BACKOFF_MAX);
 
 /// Registers this node in the directory; retries until the directory has its entry.
 pub async fn run(context: Arc<NodeContext>, job: JobHandle) {
@@ -30,7 +33,7 @@ pub async fn run(context: Arc<NodeContext>, job: JobHandle) {
 }
 
 async fn register(context: &NodeContext) -> Result<(), Refusal> {
-    let mut wait = REGISTRATION_BACKOFF_MIN;
+    let mut waits = WAITS;
     loop {
         let (node, facts) = (context.node, context.facts.clone());
         if is_registered(context, node, &facts).await {
@@ -43,8 +46,7 @@ async fn register(context: &NodeContext) -> Result<(), Refusal> {
             Err(ProposeError::Stopped) => return Ok(()),
             Err(error) => tracing::debug!(%error, "registration failed, will retry"),
         }
-        sleep(wait).await;
-        wait = (wait * 2).min(REGISTRATION_BACKOFF_MAX);
+        sleep(waits.step()).await;
     }
 }
 
@@ -59,10 +61,9 @@ async fn is_registered(context: &NodeContext, node: NodeId, facts: &NodeFacts) -
 /// Writes the zone that this node was started with into the directory; retries until it is there.
 pub async fn register_zone(context: Arc<NodeContext>) {
     let Some(zone) = context.unregistered_zone.lock().clone() else { return };
-    let mut wait = REGISTRATION_BACKOFF_MIN;
+    let mut waits = WAITS;
     while write_zone(&context, &zone).await.is_none() {
-        sleep(wait).await;
-        wait = (wait * 2).min(REGISTRATION_BACKOFF_MAX);
+        sleep(waits.step()).await;
     }
     *context.unregistered_zone.lock() = None;
 }

@@ -7,6 +7,7 @@ use crate::members::body_handover::hand_over;
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::node::context::NodeContext;
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::join_all;
@@ -74,9 +75,9 @@ async fn delete_released(context: &NodeContext, candidates: &Replicas) {
 
 /// Which replicas of other nodes are released, as far as this node can determine. It polls all nodes, because the
 /// requesting node may have been offline for so long that it does not know its groups' leaders.
-pub async fn released_replicas(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
-    let asked: Replicas = codec::decode(request).map_err(|error| error.to_string())?;
-    let rows = context.directory.rows().await.ok_or("the directory cannot be read")?;
+pub async fn released_replicas(context: &NodeContext, request: &[u8]) -> Result<Bytes, ServeError> {
+    let asked: Replicas = codec::decode(request)?;
+    let rows = context.directory.rows().await.ok_or(ServeError::NoDirectory)?;
     let mut released = asked;
     released.retain(|(group, replica)| rows.has_dropped(*group, *replica));
     if !released.is_empty() {

@@ -10,6 +10,7 @@ use crate::members::link_check::{own_links, request_links};
 use crate::node::context::NodeContext;
 use crate::replicas::DesiredGroup;
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join_all, join4};
@@ -162,8 +163,8 @@ pub async fn request_health<T: DeserializeOwned>(
 }
 
 /// Handles a [`HealthRequest`]. Reads memory only.
-pub fn answer_health(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
-    match codec::decode(request).map_err(|error| error.to_string())? {
+pub fn answer_health(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, ServeError> {
+    match codec::decode(request)? {
         HealthRequest::Report => Ok(codec::encode(&local_health(context)).into()),
         HealthRequest::Copying => Ok(codec::encode(&*context.copy_progress.lock()).into()),
         HealthRequest::Exchange(vitals) => {

@@ -5,6 +5,7 @@ use crate::limits::{STATUS_TIMEOUT, USAGE_FRESH_FOR};
 use crate::node::context::NodeContext;
 use crate::replicas::{DirectoryRows, SHARD_REPLICAS, Usage};
 use crate::runtime::{Instant, blocking, timeout_at};
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::join_all;
@@ -55,18 +56,18 @@ async fn request(context: &NodeContext, node: NodeId) -> Option<Usage> {
 }
 
 /// Handles [`Service::Usage`]. A node that refuses is given no shard.
-pub async fn answer_usage(context: &NodeContext) -> Result<Bytes, String> {
+pub async fn answer_usage(context: &NodeContext) -> Result<Bytes, ServeError> {
     Ok(codec::encode(&measure(context).await?).into())
 }
 
 /// Measures this node. A witness reports the mail of its shards too, although it stores only their rows.
-pub async fn measure(context: &NodeContext) -> Result<Usage, String> {
+pub async fn measure(context: &NodeContext) -> Result<Usage, ServeError> {
     // Until then it passes for a zone of its own, and could get a second replica of a shard into its real zone.
     if context.unregistered_zone.lock().is_some() {
-        return Err("the zone of this node is not registered yet".into());
+        return Err(ServeError::Declined("the zone of this node is not registered yet"));
     }
     if context.disk().condition > DiskCondition::Full {
-        return Err("the disk of this node does not work".into());
+        return Err(ServeError::Declined("the disk of this node does not work"));
     }
     let groups = context.replicas.groups();
     let shards = groups.iter().filter(|group| !group.context().group.is_directory());
@@ -81,5 +82,5 @@ pub async fn measure(context: &NodeContext) -> Result<Usage, String> {
         let shards = sizes.collect();
         disk.space().map(|space| Usage { total_bytes: space.total, free_bytes: space.free, shards })
     });
-    measured.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
+    Ok(measured.await??)
 }

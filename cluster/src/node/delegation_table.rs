@@ -1,6 +1,7 @@
 //! The kinds of work that this node runs for others, and how much of it is running.
 
 use crate::limits::{DELEGATIONS_PER_ACCOUNT_MAX, DELEGATIONS_SERVED_MAX};
+use crate::transport::{AnyError, ServeError};
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use model::AccountId;
@@ -9,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
 /// Turns encoded work into its encoded answers, or says why not. The work must not begin before they are polled.
-pub type WorkHandler = dyn Fn(Bytes) -> Result<BoxStream<'static, Bytes>, String> + Send + Sync;
+pub type WorkHandler = dyn Fn(Bytes) -> Result<BoxStream<'static, Bytes>, AnyError> + Send + Sync;
 
 /// The handlers and the running work of this node.
 #[derive(Default)]
@@ -36,14 +37,14 @@ impl DelegationTable {
     }
 
     /// Never waits: another replica may have room.
-    pub fn admit(&self, account: AccountId) -> Result<Admitted<'_>, String> {
+    pub fn admit(&self, account: AccountId) -> Result<Admitted<'_>, ServeError> {
         let mut running = self.running.lock();
         if running.values().sum::<usize>() >= DELEGATIONS_SERVED_MAX {
-            return Err(format!("at most {DELEGATIONS_SERVED_MAX} delegations are served at a time"));
+            return Err(ServeError::Busy("delegations"));
         }
         let count = running.entry(account).or_default();
         if *count >= DELEGATIONS_PER_ACCOUNT_MAX {
-            return Err(format!("at most {DELEGATIONS_PER_ACCOUNT_MAX} delegations are served for one account"));
+            return Err(ServeError::Busy("delegations for one account"));
         }
         *count += 1;
         Ok(Admitted { table: self, account })

@@ -15,6 +15,7 @@ use crate::raft::group_figures::GroupFigures;
 use crate::routing::ReadView;
 use crate::runtime::Instant;
 use crate::runtime::clock::{Clock, ClockTrust};
+use crate::transport::CallError;
 use crate::transport::authority::Authority;
 use crate::transport::{PeerStatus, Service};
 use crate::watch::Subscription;
@@ -374,7 +375,7 @@ impl Cluster {
         Box::pin(async move {
             for (node, received) in self.call_members(Service::Notice, notice, STATUS_TIMEOUT).await {
                 if let Err(error) = received {
-                    tracing::debug!(node, error, "notice not delivered");
+                    tracing::debug!(node, %error, "notice not delivered");
                 }
             }
         })
@@ -386,7 +387,7 @@ impl Cluster {
     }
 
     /// Asks every other full node. Each node's name and its answer, or why there is none.
-    pub fn ask_members(&self, question: Bytes) -> BoxFuture<'_, Vec<(String, Result<Bytes, String>)>> {
+    pub fn ask_members(&self, question: Bytes) -> BoxFuture<'_, Vec<(String, Result<Bytes, CallError>)>> {
         Box::pin(async move { self.call_members(Service::Question, question, QUESTION_TIMEOUT).await })
     }
 
@@ -394,11 +395,8 @@ impl Cluster {
     ///
     /// # Errors
     /// Why there is no answer within `timeout`.
-    pub fn ask(&self, node: NodeId, question: Bytes, timeout: Duration) -> BoxFuture<'_, Result<Bytes, String>> {
-        Box::pin(async move {
-            let answer = self.context.transport.call(node, Service::Question, question, Instant::now() + timeout).await;
-            answer.map_err(|error| error.to_string())
-        })
+    pub fn ask(&self, node: NodeId, question: Bytes, timeout: Duration) -> BoxFuture<'_, Result<Bytes, CallError>> {
+        Box::pin(self.context.transport.call(node, Service::Question, question, Instant::now() + timeout))
     }
 
     /// A witness hears notices, but is asked no question: it has no certificate, trace or count.
@@ -407,7 +405,7 @@ impl Cluster {
         service: Service,
         request: Bytes,
         patience: Duration,
-    ) -> Vec<(String, Result<Bytes, String>)> {
+    ) -> Vec<(String, Result<Bytes, CallError>)> {
         let context = &self.context;
         let Some(rows) = context.directory.recent_rows().await else { return Vec::new() };
         let is_called = |node: NodeId| matches!(service, Service::Notice) || !rows.is_witness(node);
@@ -415,10 +413,7 @@ impl Cluster {
         let deadline = Instant::now() + patience;
         let called = others.map(|(node, row)| {
             let (name, request) = (row.facts.name.clone(), request.clone());
-            async move {
-                let answer = context.transport.call(node, service, request, deadline).await;
-                (name, answer.map_err(|error| error.to_string()))
-            }
+            async move { (name, context.transport.call(node, service, request, deadline).await) }
         });
         join_all(called).await
     }

@@ -1,11 +1,12 @@
 //! Questions between nodes: what one node knows and no group replicates. Asked once, of every member, and never retried.
 
+use crate::transport::{AnyError, ServeError};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use std::sync::{Arc, OnceLock};
 
 /// Answers the questions of other nodes, or says why not.
-pub type QuestionHandler = Arc<dyn Fn(Bytes) -> BoxFuture<'static, Result<Bytes, String>> + Send + Sync>;
+pub type QuestionHandler = Arc<dyn Fn(Bytes) -> BoxFuture<'static, Result<Bytes, AnyError>> + Send + Sync>;
 
 /// The handler of questions on this node.
 #[derive(Default)]
@@ -19,10 +20,10 @@ impl Questions {
     }
 
     /// Answers a question of another node.
-    pub async fn answer(&self, question: Bytes) -> Result<Bytes, String> {
+    pub async fn answer(&self, question: Bytes) -> Result<Bytes, ServeError> {
         match self.0.get() {
-            Some(handler) => handler(question).await,
-            None => Err("the node is starting; try again".into()),
+            Some(handler) => handler(question).await.map_err(ServeError::Failed),
+            None => Err(ServeError::NotRunning),
         }
     }
 }

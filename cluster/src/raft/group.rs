@@ -6,6 +6,7 @@ use crate::error::{ProposeError, ReadError, StartError};
 use crate::health::status::{GroupStatus, Role};
 use crate::limits::{REBUILD_BACKOFF_MAX, REBUILD_BACKOFF_MIN};
 use crate::raft::{Origin, Replica, ReplicaContext, replace};
+use crate::runtime::Doubling;
 use crate::runtime::Instant;
 use parking_lot::RwLock;
 use std::sync::atomic::Ordering::Relaxed;
@@ -200,7 +201,7 @@ fn empty_status(context: &ReplicaContext, role: Role) -> GroupStatus {
 }
 
 fn wait_before(attempt: u32) -> Duration {
-    REBUILD_BACKOFF_MIN.saturating_mul(1 << attempt.min(16)).min(REBUILD_BACKOFF_MAX)
+    Doubling::new(REBUILD_BACKOFF_MIN, REBUILD_BACKOFF_MAX).after(attempt)
 }
 
 #[cfg(test)]

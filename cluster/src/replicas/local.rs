@@ -9,6 +9,7 @@ use crate::raft::{Origin, Replica, ReplicaAddress, ReplicaContext, Replicas, Sha
 use crate::replicas::identity::{Identity, ReplicaRecord, ReplicaState};
 use crate::routing::Groups;
 use crate::runtime::{self, JoinHandle, blocking_with};
+use crate::transport::ServeError;
 use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt};
 use model::{GroupId, NodeId};
@@ -133,28 +134,27 @@ impl LocalReplicas {
     }
 
     /// As [`Self::find`]; an unknown one is created empty. An error is the reason why it must not be.
-    pub async fn find_or_create(&self, group: GroupId, replica: u64) -> Result<Replica, String> {
+    pub async fn find_or_create(&self, group: GroupId, replica: u64) -> Result<Replica, ServeError> {
         if let Some(found) = self.find(group, replica) {
             return Ok(found);
         }
         if !self.has_started.load(Acquire) {
-            return Err("the node is starting".into());
+            return Err(ServeError::NotRunning);
         }
         let mut identity = self.identity.lock().await;
         if let Some(there) = self.group(group) {
-            let is_it = there.context().replica == replica;
-            return there.replica().filter(|_| is_it).ok_or_else(|| match is_it {
-                true => format!("{group}: replica {replica} is being rebuilt"),
-                false => format!("{group}: this node has replica {}, not {replica}", there.context().replica),
-            });
+            if there.context().replica != replica {
+                return Err(ServeError::NoReplica(group));
+            }
+            return there.replica().ok_or(ServeError::NotReady(group));
         }
         if self.stopping.is_cancelled() {
-            return Err("the node is shutting down".into());
+            return Err(ServeError::NotRunning);
         }
         let created = self.create(&mut identity, group, replica).await;
         created
-            .map_err(|error| error.to_string())?
-            .ok_or_else(|| format!("{group}: replica {replica} was previously removed from this node"))
+            .map_err(ServeError::failed)?
+            .ok_or(ServeError::Declined("the replica was previously removed from this node"))
     }
 
     async fn create(
@@ -287,7 +287,7 @@ impl Replicas for LocalReplicas {
         LocalReplicas::find(self, address.group, address.replica)
     }
 
-    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, String>> {
+    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, ServeError>> {
         Box::pin(LocalReplicas::find_or_create(self, address.group, address.replica))
     }
 }

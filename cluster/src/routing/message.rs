@@ -4,7 +4,7 @@ use crate::error::{ProposeError, ReadError};
 use crate::transport::CallError;
 use bytes::Bytes;
 use model::{Change, GroupId, NodeId, Reply};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// Asks another node to propose an entry.
@@ -172,11 +172,6 @@ pub fn encode<T: Serialize>(message: &T) -> Bytes {
     model::codec::encode(message).into()
 }
 
-/// Decodes what [`encode`] returned.
-pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
-    model::codec::decode(bytes).map_err(|error| error.to_string())
-}
-
 /// A timeout in milliseconds, as messages carry it.
 pub fn millis(patience: Duration) -> u32 {
     u32::try_from(patience.as_millis()).unwrap_or(u32::MAX)
@@ -185,6 +180,7 @@ pub fn millis(patience: Duration) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::codec::decode;
 
     #[test]
     fn outcomes_keep_their_meaning_on_the_way() {

@@ -7,10 +7,11 @@ use crate::limits::{CATCH_UP_WAIT_MAX, FORWARD_TIMEOUT, FORWARD_TIMEOUT_SLOW};
 use crate::raft::{Proposal, Replica};
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target, exists};
-use crate::routing::message::{ProposeRequest, ProposeResponse, decode, encode, millis, not_proposed};
+use crate::routing::message::{ProposeRequest, ProposeResponse, encode, millis, not_proposed};
 use crate::runtime::Instant;
 use crate::transport::Service;
 use bytes::Bytes;
+use model::codec::decode;
 use model::{BodyHash, GroupId, NodeId, Reply};
 use std::time::Duration;
 

@@ -10,9 +10,10 @@ use crate::raft::Replica;
 use crate::raft::group::Group;
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target};
-use crate::routing::message::{ReadIndexRequest, ReadIndexResponse, decode, encode};
+use crate::routing::message::{ReadIndexRequest, ReadIndexResponse, encode};
 use crate::runtime::Instant;
 use crate::transport::Service;
+use model::codec::decode;
 use model::{GroupId, NodeId};
 use std::sync::Arc;
 

@@ -1,14 +1,17 @@
 //! The rows of a group at one moment, local or pinned on another node, behind the same interface.
 
 use crate::limits::{VIEW_KEEP_ALIVE, VIEW_READ_TIMEOUT};
-use crate::routing::message::{ViewQuery, ViewResponse, decode, encode};
+use crate::routing::message::{ViewQuery, ViewResponse, encode};
 use crate::routing::view_cache::{Span, ViewCache, successor};
 use crate::runtime::{Instant, Waiter, timeout_at};
+use crate::transport::CallError;
 use crate::transport::Duplex;
 use bytes::Bytes;
+use model::codec::decode;
 use model::txn::Visit;
 use model::{Read, ReadError};
 use parking_lot::Mutex;
+use std::fmt::Display;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -129,17 +132,16 @@ struct Stream {
 
 impl Peer for Stream {
     fn ask(&mut self, query: &ViewQuery) -> Result<ViewResponse, ReadError> {
-        let failed = |error: String| ReadError(format!("remote read failed: {error}"));
-        let mut duplex = self.duplex.take().ok_or_else(|| failed("an earlier request has failed".into()))?;
+        let failed = |error: &dyn Display| ReadError(format!("remote read failed: {error}"));
+        let mut duplex = self.duplex.take().ok_or_else(|| failed(&"an earlier request has failed"))?;
         let asked = async {
-            duplex.sender.send(encode(query)).await.map_err(|error| error.to_string())?;
-            let deadline = Instant::now() + VIEW_READ_TIMEOUT;
-            let answer = timeout_at(deadline, duplex.receiver.next()).await.map_err(|_| "request timed out")?;
-            let answer = answer.map_err(|error| error.to_string())?.ok_or("the remote node closed the read view")?;
-            decode(&answer)
+            duplex.sender.send(encode(query)).await?;
+            let answer = timeout_at(Instant::now() + VIEW_READ_TIMEOUT, duplex.receiver.next()).await;
+            let answer = answer.map_err(|_| CallError::Unknown("request timed out".into()))??;
+            answer.ok_or_else(|| CallError::Unknown("the remote node closed the read view".into()))
         };
-        let asked: Result<ViewResponse, String> = self.waiter.wait(asked).map_err(|error| error.to_string()).flatten();
-        let response = asked.map_err(failed)?;
+        let answer = self.waiter.wait(asked).map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
+        let response = decode(&answer)?;
         (self.duplex, self.used) = (Some(duplex), Instant::now());
         Ok(response)
     }

@@ -5,12 +5,14 @@ use crate::limits::{READ_TIMEOUT, VIEW_CHUNK_BYTES, VIEW_IDLE_MAX, VIEWS_SERVED_
 use crate::raft::group::Group;
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target, exists};
-use crate::routing::message::{ViewQuery, ViewRequest, ViewResponse, decode, encode};
+use crate::routing::message::{ViewQuery, ViewRequest, ViewResponse, encode};
 use crate::routing::read::Barrier;
 use crate::routing::read_view::ReadView;
 use crate::runtime::{Instant, timeout};
+use crate::transport::ServeError;
 use crate::transport::{CallError, Duplex, Service};
 use bytes::Bytes;
+use model::codec::decode;
 use model::{GroupId, NodeId, Read};
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -79,43 +81,43 @@ impl Router {
         let opened = crate::runtime::timeout_at(deadline, duplex.receiver.next()).await.map_err(late)??;
         match opened.map(|frame| decode::<ViewResponse>(&frame)) {
             Some(Ok(ViewResponse::Open)) => Ok(ReadView::pinned(duplex)),
-            Some(Ok(ViewResponse::Failed(reason)) | Err(reason)) => Err(CallError::Refused(reason)),
+            Some(Ok(ViewResponse::Failed(reason)) | Err(model::ReadError(reason))) => Err(CallError::Refused(reason)),
             _ => Err(CallError::Unknown("the stream ended".into())),
         }
     }
 
     /// Keeps a view open for another node until it ends the stream or is idle for [`VIEW_IDLE_MAX`].
-    pub(super) async fn serve_view(self: &Arc<Self>, head: &[u8], mut duplex: Duplex) -> Result<(), String> {
+    pub(super) async fn serve_view(self: &Arc<Self>, head: &[u8], mut duplex: Duplex) -> Result<(), ServeError> {
         let ViewRequest { group } = decode(head)?;
         let opened = match self.views.0.try_acquire() {
-            _ if self.groups.group(group).is_none() => Err(format!("{group} is not on this node")),
+            _ if self.groups.group(group).is_none() => Err(ServeError::NoReplica(group)),
             // Only from the local replica: nodes would forward the request in a ring.
             Ok(permit) => match self.barrier(group).await {
                 Ok(Barrier::Ready { held, .. }) => self.rows_of(&held).map(|rows| (rows, permit)),
                 Ok(Barrier::Lagging) => Err(ReadError::Unavailable),
                 Err(error) => Err(error),
             }
-            .map_err(|error| error.to_string()),
-            Err(_) => Err("too many views are open".into()),
+            .map_err(ServeError::failed),
+            Err(_) => Err(ServeError::Busy("open views")),
         };
         let (mut rows, _permit) = match opened {
             Ok(opened) => opened,
             Err(reason) => {
                 // The client tries another node.
-                let told = duplex.sender.send(encode(&ViewResponse::Failed(reason))).await;
-                return told.and_then(|()| duplex.sender.finish()).map_err(|error| error.to_string());
+                duplex.sender.send(encode(&ViewResponse::Failed(reason.to_string()))).await?;
+                return Ok(duplex.sender.finish()?);
             }
         };
-        duplex.sender.send(encode(&ViewResponse::Open)).await.map_err(|error| error.to_string())?;
+        duplex.sender.send(encode(&ViewResponse::Open)).await?;
         while let Ok(frame) = timeout(VIEW_IDLE_MAX, duplex.receiver.next()).await {
-            let Some(frame) = frame.map_err(|error| error.to_string())? else { break };
+            let Some(frame) = frame? else { break };
             let ask = decode(&frame)?;
             let answered = crate::runtime::blocking(move || (look(&rows, ask), rows)).await;
-            let (answer, again) = answered.map_err(|error| error.to_string())?;
+            let (answer, again) = answered?;
             rows = again;
-            duplex.sender.send(encode(&answer)).await.map_err(|error| error.to_string())?;
+            duplex.sender.send(encode(&answer)).await?;
         }
-        duplex.sender.finish().map_err(|error| error.to_string())
+        Ok(duplex.sender.finish()?)
     }
 }
 

@@ -4,10 +4,12 @@
 use crate::limits::{CHANGES_QUEUED_MAX, READ_TIMEOUT};
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target};
-use crate::routing::message::{WatchEvent, WatchRequest, decode, encode};
+use crate::routing::message::{WatchEvent, WatchRequest, encode};
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::{CallError, Duplex, Service};
 use crate::watch::{Changes, Notice, RemoteChanges, Subscription};
+use model::codec::decode;
 use model::{GroupId, NodeId};
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -58,7 +60,7 @@ impl Router {
                 () = self.stopping.cancelled() => return Ok(()),
             };
             let Some(frame) = frame else { return Ok(()) };
-            let noticed = decode(&frame).map_err(CallError::Refused)?;
+            let noticed = decode(&frame).map_err(|error| CallError::Refused(error.to_string()))?;
             let notice = match noticed {
                 WatchEvent::Changed(change) => Notice::Changed(change),
                 WatchEvent::Lagged => Notice::Lagged,
@@ -71,9 +73,9 @@ impl Router {
 
     /// Sends the local changes to another node until it unsubscribes. When it reads too slowly, it has to read
     /// everything again.
-    pub(super) async fn serve_watch(&self, head: &[u8], mut duplex: Duplex) -> Result<(), String> {
+    pub(super) async fn serve_watch(&self, head: &[u8], mut duplex: Duplex) -> Result<(), ServeError> {
         let WatchRequest { group } = decode(head)?;
-        let held = self.groups.group(group).ok_or_else(|| format!("{group} is not on this node"))?;
+        let held = self.groups.group(group).ok_or(ServeError::NoReplica(group))?;
         let mut changes = held.context().changes.subscribe();
         // Changes before the subscription were missed.
         let mut notice = Notice::Lagged;
@@ -82,7 +84,7 @@ impl Router {
                 Notice::Changed(change) => WatchEvent::Changed(change),
                 Notice::Lagged => WatchEvent::Lagged,
             };
-            duplex.sender.send(encode(&noticed)).await.map_err(|error| error.to_string())?;
+            duplex.sender.send(encode(&noticed)).await?;
             notice = tokio::select! {
                 biased;
                 next = changes.next() => match next {
@@ -92,7 +94,7 @@ impl Router {
                 () = duplex.sender.stopped() => break,
             };
         }
-        duplex.sender.finish().map_err(|error| error.to_string())
+        Ok(duplex.sender.finish()?)
     }
 }
 

@@ -1,10 +1,12 @@
 //! Handles the requests of other nodes about groups.
 
 use crate::routing::Router;
-use crate::routing::message::{ProposeResponse, ReadIndexResponse, decode, encode};
+use crate::routing::message::{ProposeResponse, ReadIndexResponse, encode};
+use crate::transport::ServeError;
 use crate::transport::{Duplex, Service};
 use bytes::Bytes;
 use model::NodeId;
+use model::codec::decode;
 use std::sync::Arc;
 
 impl Router {
@@ -14,7 +16,7 @@ impl Router {
     }
 
     /// Handles a call; an error is the reason why it is rejected.
-    pub async fn handle(&self, from: NodeId, service: Service, request: Bytes) -> Result<Bytes, String> {
+    pub async fn handle(&self, from: NodeId, service: Service, request: Bytes) -> Result<Bytes, ServeError> {
         match service {
             Service::Propose => {
                 let proposed = self.handle_propose(from, decode(&request)?).await;
@@ -24,7 +26,7 @@ impl Router {
                 let index = self.handle_read_index(from, decode(&request)?).await;
                 Ok(encode(&ReadIndexResponse::from(index)))
             }
-            _ => Err(format!("{service:?} is not a group call")),
+            _ => Err(ServeError::Unsupported(service)),
         }
     }
 
@@ -33,10 +35,10 @@ impl Router {
         let served = match service {
             Service::View => self.serve_view(&head, duplex).await,
             Service::Watch => self.serve_watch(&head, duplex).await,
-            _ => Err(format!("{service:?} is not a group stream")),
+            _ => Err(ServeError::Unsupported(service)),
         };
         if let Err(error) = served {
-            tracing::debug!(from = from.0, ?service, error, "stream to a peer aborted");
+            tracing::debug!(from = from.0, ?service, %error, "stream to a peer aborted");
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::replicas::LocalReplicas;
 use crate::replicas::identity::{Identity, ReplicaRecord, ReplicaState};
 use crate::runtime::Instant;
 use crate::testing::open_store;
+use crate::transport::ServeError;
 use crate::transport::authority::Authority;
 use crate::transport::{Duplex, Handler, Peer, Service, Transport, TransportOptions};
 use crate::watch::Notice;
@@ -41,11 +42,11 @@ struct TestHandler {
 }
 
 impl Handler for TestHandler {
-    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         Box::pin(async move {
             match RaftService::serves(service) {
-                true => self.raft_service.get().ok_or("not ready")?.call(from, service, request).await,
-                false => self.router().ok_or("not ready")?.handle(from, service, request).await,
+                true => self.raft_service.get().ok_or(ServeError::NotRunning)?.call(from, service, request).await,
+                false => self.router().ok_or(ServeError::NotRunning)?.handle(from, service, request).await,
             }
         })
     }
@@ -60,8 +61,8 @@ impl Handler for TestHandler {
         })
     }
 
-    fn join(&self, _binding: [u8; 32], _request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
-        Box::pin(async { Err("nobody joins here".into()) })
+    fn join(&self, _binding: [u8; 32], _request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
+        Box::pin(async { Err(ServeError::Declined("nobody joins here")) })
     }
 }
 

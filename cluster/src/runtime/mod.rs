@@ -8,6 +8,7 @@
 mod beat;
 mod blocking;
 pub mod clock;
+mod doubling;
 mod instant;
 pub mod live;
 mod random;
@@ -18,6 +19,7 @@ mod timer;
 
 pub use beat::{align_beats, beat_after, next_beat, next_tick};
 pub use blocking::{Waiter, blocking, blocking_detached, blocking_with};
+pub use doubling::Doubling;
 pub use instant::Instant;
 pub use random::{fill_random, random, random_bytes};
 pub use task::{JoinError, JoinHandle, catch_panic, spawn};

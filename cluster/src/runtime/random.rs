@@ -2,10 +2,10 @@
 
 use super::simulation;
 
-/// Fills `bytes` with random ones; an error is the reason why there are none.
-pub fn fill_random(bytes: &mut [u8]) -> Result<(), String> {
+/// Fills `bytes` with random ones.
+pub fn fill_random(bytes: &mut [u8]) -> Result<(), getrandom::Error> {
     let Some(simulation) = simulation::current() else {
-        return getrandom::fill(bytes).map_err(|error| error.to_string());
+        return getrandom::fill(bytes);
     };
     for some in bytes.chunks_mut(8) {
         some.iter_mut().zip(simulation.random().to_le_bytes()).for_each(|(byte, drawn)| *byte = drawn);
@@ -13,8 +13,8 @@ pub fn fill_random(bytes: &mut [u8]) -> Result<(), String> {
     Ok(())
 }
 
-/// As many random bytes as the caller needs; an error is the reason why there are none.
-pub fn random_bytes<const N: usize>() -> Result<[u8; N], String> {
+/// As many random bytes as the caller needs.
+pub fn random_bytes<const N: usize>() -> Result<[u8; N], getrandom::Error> {
     let mut bytes = [0; N];
     fill_random(&mut bytes)?;
     Ok(bytes)

@@ -1,6 +1,9 @@
 //! Errors between nodes, by whether a request may have been processed (I8).
 
-use quinn::{ConnectionError, ReadError, VarInt, WriteError};
+use crate::runtime;
+use crate::transport::service::Service;
+use model::{GroupId, NodeId};
+use quinn::{ConnectionError, ReadError, ReadExactError, VarInt, WriteError};
 use std::io;
 use std::net::SocketAddr;
 
@@ -18,6 +21,109 @@ pub enum CallError {
     Refused(String),
 }
 
+/// An error of a layer that the transport does not know.
+pub type AnyError = Box<dyn std::error::Error + Send + Sync>;
+
+/// Why this node does not serve a peer's call or stream. A caller gets the text as [`CallError::Refused`].
+#[derive(Debug, thiserror::Error)]
+pub enum ServeError {
+    /// The request may succeed in a moment.
+    #[error("the node is starting or stopping; try again")]
+    NotRunning,
+    /// Also a call of a service that is a stream, or the reverse.
+    #[error("{0:?} is not served here")]
+    Unsupported(Service),
+    /// This node has no replica of the group, or another one than the peer means.
+    #[error("{0} is not on this node")]
+    NoReplica(GroupId),
+    /// The replica is being rebuilt, lags, or has lost its quorum.
+    #[error("{0} is not ready on this node")]
+    NotReady(GroupId),
+    /// The replica or the peer may have old data (I19).
+    #[error("{0}: the history of the replica is not confirmed")]
+    Fenced(GroupId),
+    /// The local copy is being rebuilt, or has not arrived yet.
+    #[error("the directory cannot be read")]
+    NoDirectory,
+    /// A limit on such things at a time is reached.
+    #[error("too many {0}")]
+    Busy(&'static str),
+    /// The state of this node does not allow it.
+    #[error("{0}")]
+    Declined(&'static str),
+    /// The request or a row cannot be decoded.
+    #[error(transparent)]
+    Unreadable(#[from] model::ReadError),
+    /// The stream has ended early.
+    #[error(transparent)]
+    Stream(#[from] CallError),
+    /// The disk has failed.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// A task has panicked or was cancelled.
+    #[error(transparent)]
+    Interrupted(#[from] runtime::JoinError),
+    /// The work itself has failed.
+    #[error(transparent)]
+    Failed(AnyError),
+}
+
+impl ServeError {
+    /// See [`Self::Failed`].
+    pub fn failed(error: impl Into<AnyError>) -> Self {
+        ServeError::Failed(error.into())
+    }
+}
+
+/// Why a connection is not that of a member.
+#[derive(Debug, thiserror::Error)]
+pub enum AdmissionError {
+    #[error("no certificate presented")]
+    NoCertificate,
+    #[error("cannot parse the peer's certificate")]
+    BadCertificate,
+    #[error("the certificate does not belong to node {}", .0.0)]
+    OtherNode(NodeId),
+    #[error("the node is not a known cluster member")]
+    Unknown,
+    #[error("the node was removed from the cluster")]
+    Removed,
+    #[error("no process identity presented")]
+    NoHello,
+    #[error("unsupported transport version {0}")]
+    Version(u8),
+    #[error(
+        "another process is already running as node {}: its data directory was copied, and only one copy may run",
+        .0.0
+    )]
+    Duplicate(NodeId),
+    #[error("{}", describe(.0))]
+    Closed(#[from] ConnectionError),
+    #[error(transparent)]
+    Cut(#[from] ReadExactError),
+    #[error(transparent)]
+    NotSent(#[from] CallError),
+}
+
+impl AdmissionError {
+    /// With which the connection is closed.
+    pub(super) fn code(&self) -> Code {
+        match self {
+            AdmissionError::Removed => Code::NodeRemoved,
+            AdmissionError::Duplicate(_) => Code::Duplicate,
+            _ => Code::NotAdmitted,
+        }
+    }
+}
+
+/// A `host:port` has no socket address.
+#[derive(Debug, thiserror::Error)]
+#[error("cannot resolve {address}: {error}")]
+pub struct ResolveError {
+    pub(super) address: String,
+    pub(super) error: io::Error,
+}
+
 /// Why the cluster port cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum TransportError {
@@ -32,6 +138,9 @@ pub enum TransportError {
     /// The keys do not make a valid TLS configuration.
     #[error("cluster TLS: {0}")]
     Tls(String),
+    /// The process cannot tell itself from a copy.
+    #[error("cannot get random bytes: {0}")]
+    Random(#[from] getrandom::Error),
 }
 
 /// Why a join request has no response.

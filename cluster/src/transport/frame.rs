@@ -2,6 +2,7 @@
 //! receiver does not read.
 
 use crate::limits::{FRAME_BYTES_MAX, FRAME_BYTES_RESERVED};
+use crate::transport::error::ServeError;
 use crate::transport::error::{CallError, Code};
 use crate::transport::service::Service;
 use crate::transport::stream::{FrameSink, FrameSource};
@@ -77,10 +78,10 @@ impl FrameSender {
     }
 
     /// Sends the response to a call.
-    pub(super) async fn answer(&mut self, answer: Result<Bytes, String>) -> Result<(), CallError> {
+    pub(super) async fn answer(&mut self, answer: Result<Bytes, ServeError>) -> Result<(), CallError> {
         let (status, bytes) = match answer {
             Ok(bytes) => (ANSWERED, bytes),
-            Err(reason) => (REFUSED, Bytes::from(reason)),
+            Err(reason) => (REFUSED, Bytes::from(reason.to_string())),
         };
         let length = bounded(bytes.len() + 1)?;
         if let Outward::Custom(sink) = &mut self.backend {

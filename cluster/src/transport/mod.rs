@@ -30,7 +30,7 @@ mod tests;
 pub(crate) mod tls;
 
 pub use backend::{MakeRequest, Network, Port, serve};
-pub use error::{CallError, JoinError, TransportError};
+pub use error::{AnyError, CallError, JoinError, ResolveError, ServeError, TransportError};
 pub use fault::LinkFault;
 pub use frame::{Duplex, FrameReceiver, FrameSender};
 pub use handler::Handler;
@@ -47,6 +47,7 @@ use crate::runtime::{self, Instant, timeout, timeout_at};
 use crate::transport::authority::Authority;
 use bytes::Bytes;
 use detour::{Detour, Detours};
+use error::AdmissionError;
 use error::Code;
 use model::NodeId;
 use parking_lot::Mutex;
@@ -113,7 +114,7 @@ impl Transport {
         let endpoint = quic::settings::endpoint(&authority)?;
         let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(quic::drivers::Drivers::default()));
         let endpoint = endpoint.map_err(|error| TransportError::Bind { address: bind, error })?;
-        let (instance, rejections) = (Instance::draw().map_err(TransportError::Tls)?, Arc::<Rejections>::default());
+        let (instance, rejections) = (Instance::draw()?, Arc::<Rejections>::default());
         let quic = Arc::new(QuicTransport {
             dialer: Dialer::new(endpoint.clone(), &authority, instance, rejections.clone())?,
             endpoint,
@@ -148,11 +149,7 @@ impl Transport {
         match &self.backend {
             Backend::Quic(quic) => {
                 let peer = quic.rejections.evicted().await;
-                format!(
-                    "node {} rejected this process: {}",
-                    peer.0,
-                    quic::duplicate_process::rejection_reason(self.node)
-                )
+                format!("node {} rejected this process: {}", peer.0, AdmissionError::Duplicate(self.node))
             }
             Backend::Custom(_) => std::future::pending().await,
         }

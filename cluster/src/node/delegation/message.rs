@@ -1,5 +1,6 @@
 //! What travels on a stream of delegated work.
 
+use crate::transport::ServeError;
 use bytes::Bytes;
 use model::{AccountId, GroupId, NodeId, codec};
 use serde::{Deserialize, Serialize};
@@ -40,10 +41,10 @@ impl Opening {
         codec::encode(&(RELEASE, self)).into()
     }
 
-    pub fn decode(bytes: &[u8]) -> Result<Opening, String> {
+    pub fn decode(bytes: &[u8]) -> Result<Opening, ServeError> {
         match codec::decode::<(String, Opening)>(bytes) {
             Ok((release, opening)) if release == RELEASE => Ok(opening),
-            _ => Err(format!("this node takes work only from release {RELEASE}")),
+            _ => Err(ServeError::Declined("this node takes work only from its own release")),
         }
     }
 }
@@ -67,6 +68,6 @@ mod tests {
     fn work_of_another_release_is_refused() {
         let opening = Opening { shard: GroupId(1), account: AccountId(2), kind: "kind".into(), work: "work".into() };
         assert!(Opening::decode(&codec::encode(&("0.0.0/1", &opening))).is_err());
-        assert_eq!(Opening::decode(&opening.encode()), Ok(opening));
+        assert_eq!(Opening::decode(&opening.encode()).unwrap(), opening);
     }
 }

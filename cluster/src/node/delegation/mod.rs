@@ -19,6 +19,7 @@ use crate::node::context::NodeContext;
 use crate::node::delegation_table::{Admitted, WorkHandler};
 use crate::node::handle::Cluster;
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::{CallError, Duplex, Service};
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -90,10 +91,10 @@ impl Cluster {
 }
 
 /// Serves one stream of another node. `context` is an error while this node starts or stops.
-pub(crate) async fn serve(context: Result<Arc<NodeContext>, String>, from: NodeId, head: &[u8], mut duplex: Duplex) {
+pub(crate) async fn serve(context: Option<Arc<NodeContext>>, from: NodeId, head: &[u8], mut duplex: Duplex) {
     let accepted = match &context {
-        Ok(context) => accept(context, head).map(|accepted| (context, accepted)),
-        Err(reason) => Err(reason.clone()),
+        Some(context) => accept(context, head).map(|accepted| (context, accepted)),
+        None => Err(ServeError::NotRunning),
     };
     let served = match accepted {
         Ok((context, (shard, answers, _admitted))) => {
@@ -105,7 +106,7 @@ pub(crate) async fn serve(context: Result<Arc<NodeContext>, String>, from: NodeI
             context.stopping.run_until_cancelled(answering).await.unwrap_or(Ok(()))
         }
         Err(reason) => {
-            let told = duplex.sender.send(Frame::Refused(reason).encode()).await;
+            let told = duplex.sender.send(Frame::Refused(reason.to_string()).encode()).await;
             told.and_then(|()| duplex.sender.finish())
         }
     };
@@ -117,12 +118,13 @@ pub(crate) async fn serve(context: Result<Arc<NodeContext>, String>, from: NodeI
 fn accept<'a>(
     context: &'a NodeContext,
     head: &[u8],
-) -> Result<(GroupId, BoxStream<'static, Bytes>, Admitted<'a>), String> {
+) -> Result<(GroupId, BoxStream<'static, Bytes>, Admitted<'a>), ServeError> {
     let Opening { shard, account, kind, work } = Opening::decode(head)?;
     if context.store.is_witness() || !context.router.is_ready(shard) || context.quorums.has_lost(shard) {
-        return Err(format!("{shard} is not ready on this node"));
+        return Err(ServeError::NotReady(shard));
     }
-    let handler = context.delegations.handler(&kind).ok_or_else(|| format!("{kind} is not served on this node"))?;
+    let handler =
+        context.delegations.handler(&kind).ok_or(ServeError::Declined("such work is not served on this node"))?;
     let admitted = context.delegations.admit(account)?;
-    Ok((shard, handler(work)?, admitted))
+    Ok((shard, handler(work).map_err(ServeError::Failed)?, admitted))
 }

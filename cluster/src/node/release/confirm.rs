@@ -5,6 +5,7 @@ use crate::limits::{CONFIRM_MISSING_BODIES_MAX, CONFIRM_TIMEOUT};
 use crate::node::context::NodeContext;
 use crate::raft::{Confirmation, ReplicaContext};
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use model::{BodyHash, GroupId, NodeId, codec};
@@ -24,10 +25,10 @@ pub struct Response {
 }
 
 /// Handles [`Service::Confirm`]. Reads memory only.
-pub fn confirm(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
-    let request: Request = codec::decode(request).map_err(|error| error.to_string())?;
+pub fn confirm(context: &NodeContext, request: &[u8]) -> Result<Bytes, ServeError> {
+    let request: Request = codec::decode(request)?;
     if context.store.is_witness() || context.store.database_damage().is_some() {
-        return Err("this node has no full and sound copy".into());
+        return Err(ServeError::Declined("this node has no full and sound copy"));
     }
     let confirm = |(group, applied): (GroupId, Option<u64>)| {
         let confirmation = context.group(group)?.replica()?.confirm(applied)?;
@@ -36,7 +37,7 @@ pub fn confirm(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
     let confirmations = request.into_iter().filter_map(confirm).collect();
     // After the indexes: apply records a missing body before its entry counts as applied.
     let missing = context.body_repair.missing().filter(|missing| missing.len() <= CONFIRM_MISSING_BODIES_MAX);
-    let missing = missing.ok_or("this node is repairing its bodies")?.into_iter().collect();
+    let missing = missing.ok_or(ServeError::Declined("this node is repairing its bodies"))?.into_iter().collect();
     Ok(codec::encode(&Response { confirmations, missing }).into())
 }
 

@@ -6,6 +6,7 @@ use crate::node::context::NodeContext;
 use crate::raft::ReplicaContext;
 use crate::replicas::DirectoryRows;
 use crate::runtime::Instant;
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::join_all;
@@ -43,13 +44,13 @@ struct Placement {
 }
 
 /// Handles [`Service::Placement`] for the witness `from`.
-pub async fn placement(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
-    let replicas: BTreeMap<GroupId, u64> = codec::decode(request).map_err(|error| error.to_string())?;
+pub async fn placement(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, ServeError> {
+    let replicas: BTreeMap<GroupId, u64> = codec::decode(request)?;
     if context.group(GroupId::DIRECTORY).is_some_and(|group| group.context().history.fence().is_some()) {
-        return Err("the directory on this node is fenced".into());
+        return Err(ServeError::Fenced(GroupId::DIRECTORY));
     }
     let index = directory_index(context);
-    let rows = context.directory.rows().await.ok_or("the directory cannot be read")?;
+    let rows = context.directory.rows().await.ok_or(ServeError::NoDirectory)?;
     let confirmers = |(group, id): (GroupId, u64)| {
         let mut full = rows.desired(group).filter(|_| rows.has_dropped(group, id))?.places;
         full.retain(|_, node| *node != from && !rows.is_witness(*node));

@@ -26,6 +26,7 @@ use crate::raft::network::message::{Heartbeat, ReplicaAddress, TransferCall, Tra
 use crate::raft::network::rpc::{PeerClient, rpc_error};
 use crate::raft::snapshot::SnapshotData;
 use crate::raft::types::{AppendResponse, Member, TypeConfig, Vote, VoteResponse};
+use crate::runtime::Doubling;
 use crate::runtime::Instant;
 use crate::transport::{CallError, Service};
 use faults::Fault;
@@ -41,7 +42,6 @@ use std::future::Future;
 use std::iter;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::Duration;
 
 /// Creates the connections of one group.
 #[derive(Clone)]
@@ -229,8 +229,8 @@ impl RaftNetworkV2<TypeConfig> for Connection {
     }
 
     fn backoff(&self) -> Option<Backoff> {
-        let next = |wait: &Duration| Some((*wait * 2).min(BACKOFF_MAX));
-        Some(Backoff::new(iter::successors(Some(BACKOFF_MIN), next)))
+        let mut waits = Doubling::new(BACKOFF_MIN, BACKOFF_MAX);
+        Some(Backoff::new(iter::repeat_with(move || waits.step())))
     }
 }
 
@@ -239,6 +239,7 @@ mod tests {
     use super::*;
     use futures::{FutureExt, stream};
     use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
+    use std::time::Duration;
 
     #[tokio::test]
     async fn nobody_is_reachable_while_the_node_is_alone() {

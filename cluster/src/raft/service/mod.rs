@@ -6,9 +6,8 @@ pub(super) mod heartbeat_receiver;
 pub(super) mod replace;
 pub(super) mod snapshot_receiver;
 
-use crate::body_transfer::{self, BodiesRequest, FetchError};
+use crate::body_transfer::{self, BodiesRequest};
 use crate::limits::{APPEND_REJECTED_DELAY, BODY_STREAMS_MAX, HEARTBEAT_RESPONSE_TIMEOUT, PUSHES_RECEIVED_MAX};
-use crate::raft::codec;
 use crate::raft::form::{self, HasForm};
 use crate::raft::network::message::{
     Heartbeat, HeartbeatResponses, ReplicaAddress, SnapshotHeader, TransferCall, VoteCall,
@@ -18,10 +17,11 @@ use crate::raft::network::rpc::PeerClient;
 use crate::raft::replica::Replica;
 use crate::raft::types::AppendResponse;
 use crate::runtime::{sleep, timeout};
-use crate::transport::{CallError, Duplex, Service};
+use crate::transport::ServeError;
+use crate::transport::{AnyError, Duplex, Service};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
-use model::NodeId;
+use model::{NodeId, codec};
 use openraft::raft::AppendError;
 use std::sync::Arc;
 use storage::Bodies;
@@ -34,7 +34,7 @@ pub trait Replicas: Send + Sync + 'static {
 
     /// As [`Self::find`], but an unknown replica is created empty and runs when this returns. An error is the reason
     /// why it must not be created: its id is not higher than that of an earlier one (C10), or the disk failed.
-    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, String>>;
+    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, ServeError>>;
 }
 
 /// Handles the requests of consensus that arrive over the transport.
@@ -63,15 +63,15 @@ impl RaftService {
     }
 
     /// Handles a call; an error is the reason why it is rejected.
-    pub async fn call(&self, from: NodeId, service: Service, request: Bytes) -> Result<Bytes, String> {
+    pub async fn call(&self, from: NodeId, service: Service, request: Bytes) -> Result<Bytes, ServeError> {
         match service {
             Service::Vote => {
-                let call: VoteCall = codec::decode(&request).map_err(text)?;
+                let call: VoteCall = codec::decode(&request)?;
                 let voter = self.voter(from, &call).await?;
                 answer(voter.raft().vote(call.request(voter.vote())).await)
             }
             Service::PreVote => {
-                let call: VoteCall = codec::decode(&request).map_err(text)?;
+                let call: VoteCall = codec::decode(&request)?;
                 let voter = self.voter(from, &call).await?;
                 match voter.refuse_pre_vote() {
                     Some(refusal) => Ok(form::encode(&refusal)),
@@ -79,22 +79,22 @@ impl RaftService {
                 }
             }
             Service::Transfer => {
-                let TransferCall { to, request } = codec::decode(&request).map_err(text)?;
+                let TransferCall { to, request } = codec::decode(&request)?;
                 let replica = self.find(to)?;
                 if replica.context().history.fence().is_some() {
-                    return Err(fenced(to));
+                    return Err(ServeError::Fenced(to.group));
                 }
                 answer(replica.raft().handle_transfer_leader(request).await)
             }
-            Service::History => self.peer_client.answer_inquiry(from, request).map_err(text),
-            Service::Rest => Ok(self.rest(from, codec::decode(&request).map_err(text)?)),
+            Service::History => self.peer_client.answer_inquiry(from, request).map_err(ServeError::failed),
+            Service::Rest => Ok(self.rest(from, codec::decode(&request)?)),
             Service::Heartbeats => {
-                let heartbeats: Vec<Heartbeat> = codec::decode(&request).map_err(text)?;
+                let heartbeats: Vec<Heartbeat> = codec::decode(&request)?;
                 let responses: HeartbeatResponses =
                     join_all(heartbeats.into_iter().map(|heartbeat| self.heartbeat(from, heartbeat))).await;
                 Ok(form::encode(&responses))
             }
-            _ => Err(format!("{service:?} is not a Raft call")),
+            _ => Err(ServeError::Unsupported(service)),
         }
     }
 
@@ -104,9 +104,9 @@ impl RaftService {
                 if self.peer_client.pulses.receive(from, pulse) {
                     self.peer_client.liveness.called(from);
                 }
-                codec::encode(&self.peer_client.pulses.compose(from))
+                codec::encode(&self.peer_client.pulses.compose(from)).into()
             }
-            RestCall::Recheck(fingerprint) => codec::encode(&self.peer_client.answer_recheck(from, fingerprint)),
+            RestCall::Recheck(fingerprint) => codec::encode(&self.peer_client.answer_recheck(from, fingerprint)).into(),
         }
     }
 
@@ -127,28 +127,28 @@ impl RaftService {
         Some(response)
     }
 
-    fn find(&self, to: ReplicaAddress) -> Result<Replica, String> {
-        self.replicas.find(to).ok_or_else(|| format!("{}: replica {} is not on this node", to.group, to.replica))
+    fn find(&self, to: ReplicaAddress) -> Result<Replica, ServeError> {
+        self.replicas.find(to).ok_or(ServeError::NoReplica(to.group))
     }
 
     /// The replica that a candidate on `from` asks, if it may vote for it.
-    async fn voter(&self, from: NodeId, call: &VoteCall) -> Result<Replica, String> {
+    async fn voter(&self, from: NodeId, call: &VoteCall) -> Result<Replica, ServeError> {
         let replica = self.find(call.to)?;
         let history = &replica.context().history;
         self.peer_client.meet(from, call.to.group, history).await;
         let may_vote = history.standing().may_vote_for(from, call.last);
-        if may_vote { Ok(replica) } else { Err(fenced(call.to)) }
+        if may_vote { Ok(replica) } else { Err(ServeError::Fenced(call.to.group)) }
     }
 
     /// The replica that a leader on `from` sends to, if it may follow it.
-    async fn follower(&self, from: NodeId, to: ReplicaAddress) -> Result<Replica, String> {
+    async fn follower(&self, from: NodeId, to: ReplicaAddress) -> Result<Replica, ServeError> {
         let replica = self.replicas.find_or_create(to).await?;
         if self.peer_client.admits(from, to.group, &replica.context().history).await {
             return Ok(replica);
         }
         // The leader retries as soon as the stream has ended.
         sleep(APPEND_REJECTED_DELAY).await;
-        Err(fenced(to))
+        Err(ServeError::Fenced(to.group))
     }
 
     /// Serves a stream until it ends.
@@ -159,65 +159,55 @@ impl RaftService {
             Service::Replace => self.send_state(&head, duplex).await,
             Service::Bodies => self.send_bodies(&head, duplex).await,
             Service::Stage => self.receive_body(duplex).await,
-            _ => Err(format!("{service:?} is not a Raft stream")),
+            _ => Err(ServeError::Unsupported(service)),
         };
         if let Err(error) = served {
-            tracing::debug!(from = from.0, ?service, error, "stream from a peer aborted");
+            tracing::debug!(from = from.0, ?service, %error, "stream from a peer aborted");
         }
     }
 
-    async fn append(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let replica = self.follower(from, codec::decode(head).map_err(text)?).await?;
-        append_receiver::run(&self.peer_client, from, &replica, duplex).await.map_err(text)
+    async fn append(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), ServeError> {
+        let replica = self.follower(from, codec::decode(head)?).await?;
+        append_receiver::run(&self.peer_client, from, &replica, duplex).await.map_err(ServeError::failed)
     }
 
-    async fn snapshot(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let head: SnapshotHeader = codec::decode(head).map_err(text)?;
-        let _turn = self.peer_client.receiving.acquire().await.map_err(text)?;
+    async fn snapshot(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), ServeError> {
+        let head: SnapshotHeader = codec::decode(head)?;
+        let _turn = self.peer_client.receiving.acquire().await.map_err(ServeError::failed)?;
         let replica = self.follower(from, head.to).await?;
-        snapshot_receiver::receive(&replica, from, head, duplex).await.map_err(text)
+        snapshot_receiver::receive(&replica, from, head, duplex).await.map_err(ServeError::failed)
     }
 
-    async fn send_state(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let (group, index): replace::Request = codec::decode(head).map_err(text)?;
-        let replica = self.peer_client.histories.get(group).ok_or("no replica on this node")?.standing().record.replica;
-        replace::serve(&self.find(ReplicaAddress { group, replica })?, index, duplex).await.map_err(text)
+    async fn send_state(&self, head: &[u8], duplex: Duplex) -> Result<(), ServeError> {
+        let (group, index): replace::Request = codec::decode(head)?;
+        let replica =
+            self.peer_client.histories.get(group).ok_or(ServeError::NoReplica(group))?.standing().record.replica;
+        replace::serve(&self.find(ReplicaAddress { group, replica })?, index, duplex).await.map_err(ServeError::failed)
     }
 
-    async fn send_bodies(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let request: BodiesRequest = codec::decode(head).map_err(text)?;
+    async fn send_bodies(&self, head: &[u8], duplex: Duplex) -> Result<(), ServeError> {
+        let request: BodiesRequest = codec::decode(head)?;
         if !request.is_bounded() {
-            return Err("too many bodies requested".into());
+            return Err(ServeError::Busy("bodies requested"));
         }
-        let _turn = self.serving.acquire().await.map_err(text)?;
+        let _turn = self.serving.acquire().await.map_err(ServeError::failed)?;
         let mut sender = duplex.sender;
-        let served = async {
-            let hashes = request.0.clone();
-            let taken = || self.peer_client.active_fetches.note(&hashes);
-            body_transfer::serve(&self.bodies, request.0, &self.peer_client.catch_up, &mut sender, taken).await?;
-            sender.finish()
-        };
-        served.await.map_err(|error: CallError| text(FetchError::from(error)))
+        let hashes = request.0.clone();
+        let taken = || self.peer_client.active_fetches.note(&hashes);
+        body_transfer::serve(&self.bodies, request.0, &self.peer_client.catch_up, &mut sender, taken).await?;
+        Ok(sender.finish()?)
     }
 
-    async fn receive_body(&self, duplex: Duplex) -> Result<(), String> {
+    async fn receive_body(&self, duplex: Duplex) -> Result<(), ServeError> {
         // A push does not wait for a permit: the body can be fetched later.
-        let _turn = self.taking.try_acquire().map_err(|_| "too many concurrent body pushes")?;
-        match body_transfer::receive_push(&self.bodies, duplex).await.map_err(text)? {
+        let _turn = self.taking.try_acquire().map_err(|_| ServeError::Busy("concurrent body pushes"))?;
+        match body_transfer::receive_push(&self.bodies, duplex).await.map_err(ServeError::failed)? {
             true => Ok(()),
-            false => Err("pushed body does not match its hash".into()),
+            false => Err(ServeError::Declined("pushed body does not match its hash")),
         }
     }
 }
 
-fn answer<T: HasForm, E: ToString>(answered: Result<T, E>) -> Result<Bytes, String> {
-    answered.map(|answer| form::encode(&answer)).map_err(text)
-}
-
-fn fenced(to: ReplicaAddress) -> String {
-    format!("{}: the history of replica {} is not confirmed", to.group, to.replica)
-}
-
-fn text(error: impl ToString) -> String {
-    error.to_string()
+fn answer<T: HasForm, E: Into<AnyError>>(answered: Result<T, E>) -> Result<Bytes, ServeError> {
+    answered.map(|answer| form::encode(&answer)).map_err(ServeError::failed)
 }

@@ -9,6 +9,7 @@ use crate::raft::service::{RaftService, Replicas};
 use crate::raft::types::{Member, Proposal};
 use crate::runtime::Instant;
 use crate::testing;
+use crate::transport::ServeError;
 use crate::transport::authority::Authority;
 use crate::transport::{Duplex, Handler, Peer, Service, Transport, TransportOptions};
 use bytes::Bytes;
@@ -71,16 +72,16 @@ impl Replicas for TestReplica {
         self.replica.lock().clone().filter(|_| address.replica == self.context.replica && address.group == SHARD)
     }
 
-    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, String>> {
+    fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, ServeError>> {
         Box::pin(async move {
             let _alone = self.making.lock().await;
             if address.replica != self.context.replica {
-                return Err("not here".into());
+                return Err(ServeError::NoReplica(address.group));
             }
             if let Some(there) = self.find(address) {
                 return Ok(there);
             }
-            let made = Replica::start(&self.context, Origin::Joiner).await.map_err(|error| error.to_string())?;
+            let made = Replica::start(&self.context, Origin::Joiner).await.map_err(ServeError::failed)?;
             *self.replica.lock() = Some(made.clone());
             Ok(made)
         })
@@ -88,13 +89,13 @@ impl Replicas for TestReplica {
 }
 
 impl Handler for RecordingHandler {
-    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         *self.services.lock().entry(service).or_default() += 1;
         Box::pin(async move {
             if let Some(delay) = self.delay.get() {
                 crate::runtime::sleep(*delay).await;
             }
-            self.raft_service.get().ok_or("not ready")?.call(from, service, request).await
+            self.raft_service.get().ok_or(ServeError::NotRunning)?.call(from, service, request).await
         })
     }
 
@@ -107,8 +108,8 @@ impl Handler for RecordingHandler {
         })
     }
 
-    fn join(&self, _binding: [u8; 32], _request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
-        Box::pin(async { Err("nobody joins here".into()) })
+    fn join(&self, _binding: [u8; 32], _request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
+        Box::pin(async { Err(ServeError::Declined("nobody joins here")) })
     }
 }
 

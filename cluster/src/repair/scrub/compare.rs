@@ -1,6 +1,7 @@
 //! Compares the rows of this node's replica with those of its group's voters, at one log index (I3).
 
 use super::rpc::{Request, call};
+use crate::error::ProposeError;
 use crate::health::quorum::is_majority;
 use crate::limits::{CHECKSUM_APPLY_TIMEOUT, CHECKSUM_POLL_MAX, CHECKSUM_POLL_MIN, CHECKSUM_TIMEOUT, QUESTION_TIMEOUT};
 use crate::node::context::NodeContext;
@@ -10,6 +11,27 @@ use faults::Fault;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use model::{Command, Entry, Feature, GroupId, NodeId, OperationId};
+
+/// Why a replica was not compared with the others.
+#[derive(Debug, thiserror::Error)]
+pub enum CompareError {
+    #[error("the directory cannot be read")]
+    NoDirectory,
+    #[error("the directory does not list it")]
+    NotListed,
+    #[error("replicas are compared once all nodes are upgraded")]
+    NotUpgraded,
+    #[error("the replica is recovering from old or diverged data")]
+    Fenced,
+    #[error("the replica has stopped or is catching up")]
+    Behind,
+    #[error("too few replicas responded")]
+    TooFew,
+    #[error(transparent)]
+    Propose(#[from] ProposeError),
+    #[error("cannot get random bytes: {0}")]
+    Random(#[from] getrandom::Error),
+}
 
 /// How this node's rows compare.
 #[derive(Debug, PartialEq, Eq)]
@@ -23,25 +45,24 @@ pub enum Verdict {
 }
 
 /// An error says why the rows could not be compared.
-pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, String> {
-    let rows = context.directory.rows().await.ok_or("the directory cannot be read")?;
-    let desired = rows.desired(group).ok_or("the directory does not list it")?;
+pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, CompareError> {
+    let rows = context.directory.rows().await.ok_or(CompareError::NoDirectory)?;
+    let desired = rows.desired(group).ok_or(CompareError::NotListed)?;
     if desired.places.len() == 1 || faults::planted(Fault::ChecksumsIgnored) {
         return Ok(Verdict::Agreed);
     }
     if !Feature::Scrub.is_in(rows.active_format) {
-        return Err("replicas are compared once all nodes are upgraded".into());
+        return Err(CompareError::NotUpgraded);
     }
     if context.group(group).is_some_and(|held| held.context().history.fence().is_some()) {
-        return Err("the replica is recovering from old or diverged data".into());
+        return Err(CompareError::Fenced);
     }
     let now = context.clock.now();
     let operation = OperationId::new(now, random_bytes()?);
     let entry = Entry { operation, proposed_at: now, command: Command::Checksum };
-    let proposed = context.propose_entry(group, entry, Instant::now() + CHECKSUM_APPLY_TIMEOUT).await;
-    proposed.map_err(|error| error.to_string())?;
+    context.propose_entry(group, entry, Instant::now() + CHECKSUM_APPLY_TIMEOUT).await?;
     let Checksum::Done(index, own) = await_checksum(context, context.node, group, operation).await else {
-        return Err("the replica has stopped or is catching up".into());
+        return Err(CompareError::Behind);
     };
     let mut asked = FuturesUnordered::new();
     for node in desired.voters.iter().filter_map(|voter| desired.places.get(voter).copied()) {
@@ -62,7 +83,7 @@ pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, S
         }
     }
     let differs = hashes.iter().any(|(_, hash)| *hash != own);
-    if differs { Ok(Verdict::Disputed) } else { Err("too few replicas responded".into()) }
+    if differs { Ok(Verdict::Disputed) } else { Err(CompareError::TooFew) }
 }
 
 async fn await_checksum(context: &NodeContext, node: NodeId, group: GroupId, operation: OperationId) -> Checksum {

@@ -8,6 +8,7 @@ use crate::limits::{LOST_BODIES_PER_SEARCH_MAX, LOST_SEARCH_TIMEOUT, QUESTION_TI
 use crate::node::context::NodeContext;
 use crate::node::handle::Cluster;
 use crate::runtime::blocking;
+use crate::transport::CallError;
 use futures::future::{BoxFuture, join_all, try_join_all};
 use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, Touch, Uid, codec};
 use serde::de::DeserializeOwned;
@@ -46,7 +47,7 @@ pub enum SearchError {
         /// Its name.
         node: String,
         /// The error of the request.
-        reason: String,
+        reason: CallError,
     },
 }
 
@@ -89,8 +90,9 @@ async fn ask_all<T: DeserializeOwned>(context: &NodeContext, request: Request) -
         if node != context.node {
             return call(context, node, request, timeout).await;
         }
-        let answer = super::handle(context, node, &codec::encode(request)).await?;
-        codec::decode(&answer).map_err(|error| error.to_string())
+        let answer = super::handle(context, node, &codec::encode(request)).await;
+        let answer = answer.map_err(|error| CallError::Refused(error.to_string()))?;
+        codec::decode(&answer).map_err(|error| CallError::Unknown(error.to_string()))
     };
     let answers = rows.members().map(|(node, row)| async move {
         ask(node).await.map_err(|reason| SearchError::NoAnswer { node: row.facts.name.clone(), reason })

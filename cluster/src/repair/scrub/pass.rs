@@ -218,7 +218,7 @@ async fn act_on(context: &NodeContext, group: GroupId, replica: u64, verdict: Ve
         Verdict::Outvoted(source) => {
             tracing::error!(%group, replica, "the rows of this replica differ from the majority's");
             let Err(error) = replace(context, group, source).await else { return Some(Finding::Replaced) };
-            tracing::error!(%group, error, "replica not replaced; try again: mailnode verify");
+            tracing::error!(%group, %error, "replica not replaced; try again: mailnode verify");
             Some(Finding::Outvoted)
         }
     }

@@ -1,6 +1,7 @@
 //! Replaces damaged replicas. An outvoted one takes a peer's state. Those of a rebuilt node are removed from the
 //! directory: as with any move, the leader then drops them, and the planner places new ones under new ids (C10).
 
+use super::compare::CompareError;
 use super::compare::{Verdict, compare};
 use super::rpc::{Request, call};
 use crate::body_transfer::connected_first;
@@ -9,18 +10,34 @@ use crate::node::context::NodeContext;
 use crate::raft::group::Group;
 use crate::replicas::SHARD_REPLICAS;
 use crate::runtime::{blocking, sleep, timeout};
+use crate::transport::ServeError;
 use model::directory::members::MemberCommand;
 use model::directory::view;
 use model::{Feature, GroupId, NodeId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// Why an outvoted replica is not yet like the others.
+#[derive(Debug, thiserror::Error)]
+pub enum ReplaceError {
+    #[error("replicas are replaced once all nodes are upgraded")]
+    NotUpgraded,
+    #[error("the replica was removed")]
+    Removed,
+    #[error("the replacement has not finished yet")]
+    Unfinished,
+    #[error("its rows still differ")]
+    StillDiffers,
+    #[error(transparent)]
+    Compare(#[from] CompareError),
+}
+
 /// Has this node's replica replaced by the one on `source`, and checks the result.
-pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> Result<(), String> {
+pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> Result<(), ReplaceError> {
     if !Feature::SickNodes.is_in(context.directory.active_format().await) {
-        return Err("replicas are replaced once all nodes are upgraded".into());
+        return Err(ReplaceError::NotUpgraded);
     }
-    let history = context.group(group).ok_or("the replica was removed")?.context().history.clone();
+    let history = context.group(group).ok_or(ReplaceError::Removed)?.context().history.clone();
     history.outvote(source);
     let is_busy = |held: Arc<Group>| held.replica().is_none() || history.fence().is_some();
     let recovered = async {
@@ -29,28 +46,28 @@ pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> R
         }
     };
     // A large shard takes longer, and the next scrub checks it.
-    timeout(REPLACE_TIMEOUT, recovered).await.map_err(|_| "the replacement has not finished yet")?;
+    timeout(REPLACE_TIMEOUT, recovered).await.map_err(|_| ReplaceError::Unfinished)?;
     match compare(context, group).await? {
         Verdict::Agreed => Ok(()),
-        Verdict::Outvoted(_) | Verdict::Disputed => Err("its rows still differ".into()),
+        Verdict::Outvoted(_) | Verdict::Disputed => Err(ReplaceError::StillDiffers),
     }
 }
 
 /// Removes the replicas of `node` up to the given ids from the directory. That of the directory goes last, so a node
 /// with a new one has nothing left to release.
-pub async fn release(context: &NodeContext, node: NodeId, replicas: &BTreeMap<GroupId, u64>) -> Result<(), String> {
-    let rows = context.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
-    let groups = blocking(move || view::groups(&rows)).await.map_err(|error| error.to_string())?;
-    for (group, row) in groups.map_err(|error| error.to_string())?.into_iter().rev() {
+pub async fn release(context: &NodeContext, node: NodeId, replicas: &BTreeMap<GroupId, u64>) -> Result<(), ServeError> {
+    let rows = context.read(GroupId::DIRECTORY).await.map_err(ServeError::failed)?;
+    let groups = blocking(move || view::groups(&rows)).await?;
+    for (group, row) in groups?.into_iter().rev() {
         if !row.replicas.iter().any(|place| place.node == node && Some(&place.replica) <= replicas.get(&group)) {
             continue;
         }
         if row.replicas.len() < SHARD_REPLICAS {
-            return Err(format!("{group} has too few other replicas"));
+            return Err(ServeError::Declined("a group has too few other replicas"));
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: None, remove: Some(node) };
-        if context.change_members(command).await.map_err(|error| error.to_string())? != Reply::Done {
-            return Err(format!("the placement of {group} is changing"));
+        if context.change_members(command).await.map_err(ServeError::failed)? != Reply::Done {
+            return Err(ServeError::Declined("the placement of a group is changing"));
         }
     }
     Ok(())
@@ -63,7 +80,7 @@ pub async fn release_lost(context: Arc<NodeContext>, replicas: BTreeMap<GroupId,
         for peer in connected_first(&context.transport) {
             match call::<()>(&context, peer, &request, REPLACE_TIMEOUT).await {
                 Ok(()) => return tracing::info!("the former replicas of this node are released"),
-                Err(error) => tracing::info!(peer = peer.0, error, "former replicas not released yet, will retry"),
+                Err(error) => tracing::info!(peer = peer.0, %error, "former replicas not released yet, will retry"),
             }
         }
         sleep(REPLICA_GC_INTERVAL).await;

@@ -4,6 +4,7 @@ use crate::body_transfer::LostMessage;
 use crate::node::context::NodeContext;
 use crate::node::scrub_state::ScrubProgress;
 use crate::runtime::Instant;
+use crate::transport::CallError;
 use crate::transport::Service;
 use model::{BodyHash, GroupId, NodeId, OperationId, codec};
 use serde::de::DeserializeOwned;
@@ -64,7 +65,7 @@ pub async fn call<T: DeserializeOwned>(
     node: NodeId,
     request: &Request,
     timeout: Duration,
-) -> Result<T, String> {
+) -> Result<T, CallError> {
     let called = context.transport.call(node, Service::Scrub, codec::encode(request).into(), Instant::now() + timeout);
-    codec::decode(&called.await.map_err(|error| error.to_string())?).map_err(|error| error.to_string())
+    codec::decode(&called.await?).map_err(|error| CallError::Unknown(error.to_string()))
 }

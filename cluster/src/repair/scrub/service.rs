@@ -7,6 +7,7 @@ use crate::node::context::NodeContext;
 use crate::node::handle::Cluster;
 use crate::node::scrub_state::{Finding, ScrubProgress};
 use crate::runtime::blocking_with;
+use crate::transport::{CallError, ServeError};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
 use model::{GroupId, NodeId, codec};
@@ -19,7 +20,7 @@ impl Cluster {
         &self,
         start: bool,
         timeout: Duration,
-    ) -> BoxFuture<'_, Vec<(String, Result<DamageReport, String>)>> {
+    ) -> BoxFuture<'_, Vec<(String, Result<DamageReport, CallError>)>> {
         Box::pin(async move {
             let context = self.context();
             let rows = context.directory.rows().await.unwrap_or_default();
@@ -36,7 +37,7 @@ impl Cluster {
     /// By the name of each member whose scrub has finished according to `reports`, its files outside of mailboxes.
     pub fn loose_files<'a>(
         &'a self,
-        reports: &'a [(String, Result<DamageReport, String>)],
+        reports: &'a [(String, Result<DamageReport, CallError>)],
     ) -> BoxFuture<'a, BTreeMap<String, LooseFiles>> {
         Box::pin(async move {
             let context = self.context();
@@ -68,16 +69,14 @@ impl Cluster {
 }
 
 /// Handles a request of the node `from`.
-pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
-    let response = match codec::decode(request).map_err(|error| error.to_string())? {
+pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, ServeError> {
+    let response = match codec::decode(request)? {
         Request::Report { start } => codec::encode(&report(context, start).await),
         Request::Checksum(group, operation) => codec::encode(&compare::local_checksum(context, group, operation)),
         Request::SoundGroups => codec::encode(&sound_groups(context)),
         Request::LooseFiles => codec::encode(&loose_files(context).await),
         Request::LostBodies { after } => codec::encode(&context.body_repair.lost_after(after)),
-        Request::Search { bodies, keep_remains } => {
-            codec::encode(&lost::search(context, bodies, keep_remains).await.map_err(|error| error.to_string())?)
-        }
+        Request::Search { bodies, keep_remains } => codec::encode(&lost::search(context, bodies, keep_remains).await?),
         Request::Release(replicas) => codec::encode(&replace::release(context, from, &replicas).await?),
     };
     Ok(response.into())

@@ -7,6 +7,7 @@ use crate::node::abandoned::Abandoned;
 use crate::node::context::NodeContext;
 use crate::node::handle::Cluster;
 use crate::runtime::{Instant, blocking, sleep, timeout};
+use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join, join_all};
@@ -60,9 +61,13 @@ pub async fn start(context: &Arc<NodeContext>) {
 }
 
 /// Handles [`Service::Abandoned`]. The records are used at once, and sent again until they are saved.
-pub async fn handle(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
-    let records: Vec<Abandoned> = codec::decode(request).map_err(|error| error.to_string())?;
-    if store(context, &records).await { Ok(Bytes::new()) } else { Err("the records are not saved yet".into()) }
+pub async fn handle(context: &NodeContext, request: &[u8]) -> Result<Bytes, ServeError> {
+    let records: Vec<Abandoned> = codec::decode(request)?;
+    if store(context, &records).await {
+        Ok(Bytes::new())
+    } else {
+        Err(ServeError::Declined("the records are not saved yet"))
+    }
 }
 
 /// Returns whether the records were saved in time.

@@ -5,7 +5,7 @@
 
 use crate::limits::{FRAME_BYTES_FIRST, FRAME_BYTES_MAX, HANDSHAKE_TIMEOUT, REQUEST_BYTES_MAX};
 use crate::runtime::{Instant, timeout};
-use crate::transport::error::{CallError, Code, describe};
+use crate::transport::error::{AdmissionError, CallError, Code, describe};
 use crate::transport::fault::is_tls_alert;
 use crate::transport::frame::{Duplex, FrameReceiver, FrameSender};
 use crate::transport::protocol::{JOIN_PROTOCOL, MEMBER_PROTOCOL, VERSION};
@@ -23,6 +23,15 @@ use rustls::pki_types::CertificateDer;
 use std::any::Any;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
+
+/// What a peer must not send.
+#[derive(Debug, thiserror::Error)]
+enum BadStream {
+    #[error("stream with unknown version {version} or service {number}")]
+    Head { version: u8, number: u8 },
+    #[error("invalid frame for {0:?}: {1}")]
+    Frame(Service, CallError),
+}
 
 /// Accepts connections until the endpoint is closed.
 pub async fn run(quic: Arc<QuicTransport>) {
@@ -75,13 +84,13 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
         Some(certificate) if protocol.as_deref() == Some(MEMBER_PROTOCOL) => {
             admit(quic, &certificate, &connection).await
         }
-        _ => Err((Code::NotAdmitted, "no certificate presented".into())),
+        _ => Err(AdmissionError::NoCertificate),
     };
     match admitted {
         Ok(node) => Some((connection, Client::Member(node))),
-        Err((code, reason)) => {
+        Err(reason) => {
             quic.log_throttle.log(&from, &format!("connection rejected: {reason}"));
-            connection.close(code.number(), format!("rejected by the peer: {reason}").as_bytes());
+            connection.close(reason.code().number(), format!("rejected by the peer: {reason}").as_bytes());
             None
         }
     }
@@ -110,18 +119,14 @@ async fn admit(
     quic: &QuicTransport,
     certificate: &CertificateDer<'_>,
     connection: &Connection,
-) -> Result<NodeId, (Code, String)> {
-    let refused = |reason| (Code::NotAdmitted, reason);
+) -> Result<NodeId, AdmissionError> {
     let heard = timeout(HANDSHAKE_TIMEOUT, Instance::receive_hello(connection)).await;
-    let instance = heard.map_err(|_| refused("no process identity presented".into()))?.map_err(refused)?;
+    let instance = heard.map_err(|_| AdmissionError::NoHello)??;
     loop {
-        let admission = quic.peer_table.lock().admit(certificate, connection, instance).map_err(refused)?;
+        let admission = quic.peer_table.lock().admit(certificate, connection, instance)?;
         match admission {
             Admission::Member(node) => return Ok(node),
-            Admission::Removed => return Err((Code::NodeRemoved, "the node was removed from the cluster".into())),
-            Admission::Conflicting(node, conflicting) => {
-                quic.replace_dead(node, &conflicting).await.map_err(|why| (Code::Duplicate, why))?
-            }
+            Admission::Conflicting(node, conflicting) => quic.replace_dead(node, &conflicting).await?,
         }
     }
 }
@@ -140,7 +145,7 @@ async fn serve(quic: Arc<QuicTransport>, connection: Connection, client: Client,
                 let (serving, room) = (quic.clone(), room.clone());
                 quic.clone().spawn(async move {
                     if let Err(reason) = serve_stream(&serving, node, &room, send, receive).await {
-                        serving.log_throttle.log(&format!("node {}", node.0), &reason);
+                        serving.log_throttle.log(&format!("node {}", node.0), &reason.to_string());
                     }
                 });
             }
@@ -162,7 +167,7 @@ async fn serve_stream(
     room: &Semaphore,
     send: SendStream,
     mut receive: RecvStream,
-) -> Result<(), String> {
+) -> Result<(), BadStream> {
     let mut head = [0; 2];
     if !matches!(timeout(HANDSHAKE_TIMEOUT, receive.read_exact(&mut head)).await, Ok(Ok(()))) {
         return Ok(());
@@ -173,17 +178,17 @@ async fn serve_stream(
     let Some(service) = service else {
         duplex.sender.reset(Code::BadHead);
         duplex.receiver.stop(Code::BadHead);
-        return Err(format!("stream with unknown version {version} or service {number}"));
+        return Err(BadStream::Head { version, number });
     };
     duplex.sender.set_priority(service);
     let read = match service.is_stream() {
         true => stream(quic, from, service, duplex).await,
         false => call(quic, from, service, room, duplex).await,
     };
-    read.map_err(|reason| format!("invalid frame for {service:?}: {reason}"))
+    read.map_err(|error| BadStream::Frame(service, error))
 }
 
-async fn stream(quic: &QuicTransport, from: NodeId, service: Service, mut duplex: Duplex) -> Result<(), String> {
+async fn stream(quic: &QuicTransport, from: NodeId, service: Service, mut duplex: Duplex) -> Result<(), CallError> {
     match duplex.receiver.next().await {
         Ok(Some(head)) => {
             quic.handler.stream(from, service, head, duplex).await;
@@ -199,7 +204,7 @@ async fn call(
     service: Service,
     room: &Semaphore,
     mut duplex: Duplex,
-) -> Result<(), String> {
+) -> Result<(), CallError> {
     let bytes = match duplex.receiver.length().await {
         Ok(Some(bytes)) => bytes,
         other => return duplex.give_up(other.err()),
@@ -222,11 +227,11 @@ async fn call(
 
 impl Duplex {
     /// Ends a stream whose frames cannot be read; an error when its sender violated the protocol.
-    fn give_up(mut self, error: Option<CallError>) -> Result<(), String> {
+    fn give_up(mut self, error: Option<CallError>) -> Result<(), CallError> {
         match error {
-            Some(CallError::Refused(reason)) => {
+            Some(error @ CallError::Refused(_)) => {
                 self.sender.reset(Code::BadFrame);
-                Err(reason)
+                Err(error)
             }
             _ => Ok(()),
         }

@@ -4,6 +4,7 @@
 use crate::limits::{DIAL_ADDRESSES_MAX, DIAL_TIMEOUT, RESOLVER_HEAD_START};
 use crate::runtime::{sleep, timeout};
 use crate::transport::authority::{Authority, certificate_key_hash, node_name};
+use crate::transport::error::{AdmissionError, ResolveError};
 use crate::transport::error::{Code, TransportError};
 use crate::transport::fault::LinkFault;
 use crate::transport::peer::Peer;
@@ -115,7 +116,8 @@ impl Dialer {
                 self.rejections.accepted(node);
                 Ok((connection, instance))
             }
-            Err(reason) => {
+            Err(error) => {
+                let reason = error.to_string();
                 let Some(end) = connection.close_reason() else { return Err(other(reason)) };
                 self.rejections.ended(node, &end);
                 Err(if Code::NodeRemoved.has_closed(&end) { LinkFault::Disowned } else { other(reason) })
@@ -123,15 +125,16 @@ impl Dialer {
         }
     }
 
-    async fn greet(&self, connection: &Connection) -> Result<Instance, String> {
-        self.instance.send_hello(connection).await.map_err(|error| error.to_string())?;
+    async fn greet(&self, connection: &Connection) -> Result<Instance, AdmissionError> {
+        self.instance.send_hello(connection).await?;
         Instance::receive_hello(connection).await
     }
 }
 
 /// Resolves an address; returns what to try, in order.
-pub async fn resolve(address: &str) -> Result<Vec<SocketAddr>, String> {
-    let found = tokio::net::lookup_host(address).await.map_err(|error| format!("cannot resolve {address}: {error}"))?;
+pub async fn resolve(address: &str) -> Result<Vec<SocketAddr>, ResolveError> {
+    let found =
+        tokio::net::lookup_host(address).await.map_err(|error| ResolveError { address: address.to_owned(), error })?;
     Ok(found.take(DIAL_ADDRESSES_MAX).collect())
 }
 

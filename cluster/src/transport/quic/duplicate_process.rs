@@ -9,7 +9,7 @@ use crate::limits::{
     DUPLICATE_REJECTIONS_MIN, PROCESS_YOUNG_FOR, REMOVAL_REPORT_FRESH_FOR, ROUND_TRIP_MAX,
 };
 use crate::runtime::{Instant, sleep, timeout};
-use crate::transport::error::{CallError, Code, describe};
+use crate::transport::error::{AdmissionError, CallError, Code};
 use crate::transport::protocol::VERSION;
 use bytes::Bytes;
 use futures::future::select_ok;
@@ -27,9 +27,9 @@ pub struct Instance([u8; INSTANCE_BYTES]);
 
 impl Instance {
     /// A new random number for this process.
-    pub fn draw() -> Result<Self, String> {
+    pub fn draw() -> Result<Self, getrandom::Error> {
         let mut drawn = [0; INSTANCE_BYTES];
-        getrandom::fill(&mut drawn).map_err(|error| error.to_string())?;
+        getrandom::fill(&mut drawn)?;
         Ok(Instance(drawn))
     }
 
@@ -44,14 +44,14 @@ impl Instance {
     }
 
     /// Receives the number of the process on the other side.
-    pub async fn receive_hello(connection: &Connection) -> Result<Self, String> {
-        let mut hello = connection.accept_uni().await.map_err(|error| describe(&error))?;
+    pub async fn receive_hello(connection: &Connection) -> Result<Self, AdmissionError> {
+        let mut hello = connection.accept_uni().await?;
         let (mut version, mut instance) = ([0], [0; INSTANCE_BYTES]);
-        hello.read_exact(&mut version).await.map_err(|error| error.to_string())?;
+        hello.read_exact(&mut version).await?;
         if version != [VERSION] {
-            return Err(format!("unsupported transport version {}", version[0]));
+            return Err(AdmissionError::Version(version[0]));
         }
-        hello.read_exact(&mut instance).await.map_err(|error| error.to_string())?;
+        hello.read_exact(&mut instance).await?;
         Ok(Instance(instance))
     }
 }
@@ -78,14 +78,6 @@ async fn answers(connection: &Connection) -> Result<(), ()> {
         }
     }
     Ok(())
-}
-
-/// The reason that a rejected process receives.
-pub fn rejection_reason(node: NodeId) -> String {
-    format!(
-        "another process is already running as node {}: its data directory was copied, and only one copy may run",
-        node.0
-    )
 }
 
 /// The peers that have rejected this process in favour of another one of this node.

@@ -4,6 +4,7 @@
 use crate::limits::{DIAL_TIMEOUT, HANDSHAKE_TIMEOUT, JOIN_BYTES_MAX};
 use crate::runtime::{Instant, timeout, timeout_at};
 use crate::transport::authority::certificate_key_hash;
+use crate::transport::error::ServeError;
 use crate::transport::error::{CallError, Code, JoinError, TransportError, describe};
 use crate::transport::fault::LinkFault;
 use crate::transport::frame::{ANSWERED, Duplex, FrameReceiver, FrameSender, REFUSED};
@@ -47,7 +48,7 @@ pub async fn serve(quic: &QuicTransport, connection: Connection) {
         Ok(Ok((mut sender, request))) => {
             let answer = match binding(&connection) {
                 Some(binding) => quic.handler.join(binding, request).await,
-                None => Err("TLS channel binding failed".into()),
+                None => Err(ServeError::Declined("TLS channel binding failed")),
             };
             if let Err(reason) = &answer {
                 quic.log_throttle.log(&from, &format!("join rejected: {reason}"));
@@ -95,7 +96,7 @@ pub async fn join_request(
     deadline: Instant,
 ) -> Result<(Bytes, Contact), JoinError> {
     let mut reason = JoinError::Address(format!("cannot resolve {address}"));
-    for address in resolve(address).await.map_err(JoinError::Address)? {
+    for address in resolve(address).await.map_err(|error| JoinError::Address(error.to_string()))? {
         let connected = timeout_at(deadline, timeout(DIAL_TIMEOUT, connect(address, fingerprint))).await;
         match connected {
             Ok(Ok(Ok((endpoint, connection)))) => {

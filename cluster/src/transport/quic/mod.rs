@@ -20,6 +20,7 @@ pub(super) mod unknown_peers;
 use crate::limits::RESOLVE_AGAIN_INTERVAL;
 use crate::runtime::{self, Instant, sleep, timeout_at};
 use crate::transport::authority::Authority;
+use crate::transport::error::AdmissionError;
 use crate::transport::error::{CallError, Code};
 use crate::transport::fault::LinkFault;
 use crate::transport::handler::Handler;
@@ -87,8 +88,9 @@ impl QuicTransport {
             let node = outgoing.node;
             let mut dialed = self.dialer.dial(&outgoing, lane, failures > 0).await;
             if let Ok((connection, instance)) = &dialed
-                && let Err(reason) = self.check_process(node, *instance).await
+                && let Err(error) = self.check_process(node, *instance).await
             {
+                let reason = error.to_string();
                 connection.close(Code::Duplicate.number(), reason.as_bytes());
                 dialed = Err(LinkFault::Other(reason));
             }
@@ -111,15 +113,15 @@ impl QuicTransport {
 
     /// Makes sure that a connection with this process of a node leaves no other process of it connected; an error when
     /// another one is alive.
-    async fn check_process(&self, node: NodeId, instance: Instance) -> Result<(), String> {
+    async fn check_process(&self, node: NodeId, instance: Instance) -> Result<(), AdmissionError> {
         let conflicting = self.peer_table.lock().conflicting(node, instance);
         self.replace_dead(node, &conflicting).await
     }
 
     /// Closes the connections of a process that has ended; an error when it is alive.
-    pub async fn replace_dead(&self, node: NodeId, conflicting: &[Connection]) -> Result<(), String> {
+    pub async fn replace_dead(&self, node: NodeId, conflicting: &[Connection]) -> Result<(), AdmissionError> {
         if duplicate_process::is_alive(conflicting).await {
-            return Err(duplicate_process::rejection_reason(node));
+            return Err(AdmissionError::Duplicate(node));
         }
         let reason = b"replaced by a newer process of the same node";
         conflicting.iter().for_each(|connection| connection.close(Code::Replaced.number(), reason));

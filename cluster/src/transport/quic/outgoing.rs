@@ -4,6 +4,7 @@
 //! dialing, until a backoff has passed, which doubles and has jitter.
 
 use crate::limits::{DIAL_BACKOFF_MAX, DIAL_BACKOFF_MIN, KNOWN_ADDRESSES_MAX};
+use crate::runtime::Doubling;
 use crate::runtime::Instant;
 use crate::transport::error::Code;
 use crate::transport::fault::LinkFault;
@@ -252,7 +253,7 @@ fn canonical(mut address: SocketAddr) -> SocketAddr {
 
 /// The backoff after the given number of earlier failures; `jitter` from 0 to 1 spreads it over half to whole.
 fn wait_after(failures: u32, jitter: f64) -> Duration {
-    let longest = DIAL_BACKOFF_MIN.saturating_mul(1 << failures.min(16)).min(DIAL_BACKOFF_MAX);
+    let longest = Doubling::new(DIAL_BACKOFF_MIN, DIAL_BACKOFF_MAX).after(failures);
     longest.mul_f64(0.5 + jitter.clamp(0.0, 1.0) / 2.0)
 }
 

@@ -4,6 +4,7 @@
 use crate::limits::CONNECTIONS_PER_PEER_MAX;
 use crate::runtime::Instant;
 use crate::transport::authority::{certificate_key_hash, node_name};
+use crate::transport::error::AdmissionError;
 use crate::transport::error::Code;
 use crate::transport::peer::{Peer, PeerStatus};
 use crate::transport::quic::duplicate_process::Instance;
@@ -39,8 +40,6 @@ pub enum Admission {
     Member(NodeId),
     /// Another process of that node has these connections, and may be alive.
     Conflicting(NodeId, Vec<Connection>),
-    /// The node was removed from the cluster.
-    Removed,
 }
 
 impl PeerTable {
@@ -102,19 +101,19 @@ impl PeerTable {
         certificate: &CertificateDer<'_>,
         connection: &Connection,
         instance: Instance,
-    ) -> Result<Admission, String> {
-        let key = certificate_key_hash(certificate).ok_or("cannot parse the peer's certificate")?;
+    ) -> Result<Admission, AdmissionError> {
+        let key = certificate_key_hash(certificate).ok_or(AdmissionError::BadCertificate)?;
         let mut peers = self.peers.iter_mut();
         let known = peers.find(|(_, entry)| entry.outgoing.peer.key == key);
         let Some((node, entry)) = known else {
             if self.removed.contains(&key) {
-                return Ok(Admission::Removed);
+                return Err(AdmissionError::Removed);
             }
             self.unknown_peers.record(connection.remote_address(), Instant::now());
-            return Err("the node is not a known cluster member".into());
+            return Err(AdmissionError::Unknown);
         };
         if !is_named(certificate, *node) {
-            return Err(format!("the certificate does not belong to node {}", node.0));
+            return Err(AdmissionError::OtherNode(*node));
         }
         let conflicting = entry.conflicting(instance);
         if !conflicting.is_empty() {

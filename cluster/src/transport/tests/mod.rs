@@ -5,6 +5,7 @@ mod duplicate_process;
 use super::*;
 use crate::files::Files;
 use crate::limits::{DATAGRAM_BYTES_MAX, FRAME_BYTES_FIRST, JOIN_BYTES_MAX};
+use crate::transport::ServeError;
 use bytes::{BufMut, BytesMut};
 use futures::future::BoxFuture;
 use std::net::UdpSocket;
@@ -26,11 +27,11 @@ struct Echo {
 }
 
 impl Handler for Echo {
-    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         self.seen.lock().push((from, service));
         Box::pin(async move {
             match service {
-                Service::Transfer => Err("not now".into()),
+                Service::Transfer => Err(ServeError::Declined("not now")),
                 Service::Configure => std::future::pending().await,
                 _ => Ok(request),
             }
@@ -52,11 +53,11 @@ impl Handler for Echo {
         })
     }
 
-    fn join(&self, binding: [u8; 32], request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn join(&self, binding: [u8; 32], request: Bytes) -> BoxFuture<'_, Result<Bytes, ServeError>> {
         Box::pin(async move {
             match request.strip_prefix(&binding) {
                 Some(b"please") => Ok(Bytes::from_static(b"welcome")),
-                _ => Err("no token".into()),
+                _ => Err(ServeError::Declined("no token")),
             }
         })
     }

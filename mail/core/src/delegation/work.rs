@@ -10,6 +10,7 @@ use crate::limits::{DELEGATED_ANSWER_BYTES_MAX, READ_PATIENCE};
 use crate::replication::reading::{hurrying, read_until};
 use bytes::Bytes;
 use cluster::runtime::{blocking, catch_panic};
+use cluster::transport::AnyError;
 use cluster::{Cluster, ReadView, WorkHandler};
 use futures::stream::{self, BoxStream, StreamExt};
 use model::{AccountId, GroupId, Read, ReadError, codec};
@@ -215,8 +216,7 @@ impl Kinds {
 
     fn serve(&mut self, kind: &'static str, decode: Decode) {
         let has_index = self.delegator.has_index;
-        let handler: Arc<WorkHandler> =
-            Arc::new(move |request: Bytes| accept(decode(&request).map_err(|error| error.to_string())?, has_index));
+        let handler: Arc<WorkHandler> = Arc::new(move |request: Bytes| accept(decode(&request)?, has_index));
         self.delegator.cluster.serve_work(kind, &handler);
         self.handlers.push(handler);
     }
@@ -233,7 +233,7 @@ impl Kinds {
     }
 }
 
-fn accept(Request { terms, work, encode }: Request, has_index: bool) -> Result<BoxStream<'static, Bytes>, String> {
+fn accept(Request { terms, work, encode }: Request, has_index: bool) -> Result<BoxStream<'static, Bytes>, AnyError> {
     if terms.needs_index && !has_index {
         return Err("this node has no full-text index".into());
     }

@@ -8,6 +8,7 @@ use super::{CaError, Key, Keys, OrderStatus, Polled, Session};
 use crate::limits::acme::{POLL_INTERVAL_MAX, POLL_INTERVAL_MIN, POLL_RETRY_AFTER_MAX};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use cluster::runtime::Doubling;
 use cluster::runtime::sleep;
 use mail_api::admin::ChallengeKind;
 use mail_core::time::rfc3339;
@@ -23,7 +24,8 @@ impl Attempt {
             Some(order) => order.url.clone(),
             None => self.open_order(&*session, kind).await?,
         };
-        let (mut pause, mut is_presented, mut skipped) = (POLL_INTERVAL_MIN, false, Vec::new());
+        let mut pauses = Doubling::new(POLL_INTERVAL_MIN, POLL_INTERVAL_MAX);
+        let (mut pause, mut is_presented, mut skipped) = (pauses.step(), false, Vec::new());
         loop {
             let Polled { status, problem, retry_after } = session.status(&url, kind).await?;
             if let Some(problem) = problem {
@@ -42,7 +44,7 @@ impl Attempt {
                     session.validate(&url, kind).await?
                 }
                 OrderStatus::Pending(_) | OrderStatus::Processing => {
-                    pause = (pause * 2).min(POLL_INTERVAL_MAX);
+                    pause = pauses.step();
                     retry_after
                 }
                 OrderStatus::Ready => session.finalize(&url, &self.name, &key).await?,

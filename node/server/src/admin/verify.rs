@@ -2,6 +2,7 @@
 
 use super::service::NodeAdmin;
 use cluster::scrub::{DamageReport, Finding, LostMessage, Remedy};
+use cluster::transport::CallError;
 use mail_api::admin::{DamagedMessage, VerifyItem};
 use mail_core::health::fault_tolerance::groups;
 use std::collections::BTreeMap;
@@ -25,7 +26,7 @@ pub(super) async fn damage(admin: &NodeAdmin, timeout: Duration) -> Vec<VerifyIt
     items(admin, admin.services.cluster.damage_reports(false, timeout).await)
 }
 
-fn items(admin: &NodeAdmin, reports: Vec<(String, Result<DamageReport, String>)>) -> Vec<VerifyItem> {
+fn items(admin: &NodeAdmin, reports: Vec<(String, Result<DamageReport, CallError>)>) -> Vec<VerifyItem> {
     let items = reports.into_iter().map(|(node, report)| match report {
         Ok(report) => item(node, report, remedy(admin)),
         Err(error) => {

@@ -5,7 +5,7 @@ use crate::observe::trace;
 use crate::outbound::queue::sources;
 use crate::tls::tlsa;
 use bytes::Bytes;
-use futures::FutureExt;
+use futures::{FutureExt, TryFutureExt};
 use mail_core::peer_messages::Query;
 use mail_operations::admin::Admin;
 use std::sync::{Arc, Weak};
@@ -15,7 +15,7 @@ pub fn answer(services: &Services, admin: Weak<Admin>) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
     let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     let source_addresses = sources::answer(&hostname, &services.config.source_addresses);
-    services.cluster.set_question_handler(Arc::new(move |question: Bytes| match Query::of(&question) {
+    let dispatch = move |question: Bytes| match Query::of(&question) {
         Some(Query::Reports) => reports.clone().answer(question).boxed(),
         Some(Query::Health) => {
             let admin = admin.upgrade();
@@ -29,5 +29,6 @@ pub fn answer(services: &Services, admin: Weak<Admin>) {
             async move { admin.ok_or("the node is stopping")?.answer_peer(&question).await }.boxed()
         }
         None => std::future::ready(Err("unknown kind of query".to_owned())).boxed(),
-    }));
+    };
+    services.cluster.set_question_handler(Arc::new(move |question| dispatch(question).err_into().boxed()));
 }

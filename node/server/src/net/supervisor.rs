@@ -5,6 +5,7 @@ use super::{Gate, Permits, Security};
 use crate::actors::children::{Children, remind};
 use crate::limits::{LISTENER_RESTART_WAIT_MAX, LISTENER_RESTART_WAIT_MIN, STOP_TIMEOUT};
 use crate::tls::Tls;
+use cluster::runtime::Doubling;
 use mail_core::metrics::Metrics;
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 use std::io;
@@ -127,13 +128,13 @@ impl Network {
 struct SupervisorActor;
 
 enum SupervisorMessage {
-    Restart(Box<ListenerStart>, Duration),
+    Restart(Box<ListenerStart>, Doubling),
 }
 
 struct Child {
     start: ListenerStart,
     /// The pause before its next restart.
-    wait: Duration,
+    waits: Doubling,
 }
 
 impl Actor for SupervisorActor {
@@ -148,7 +149,13 @@ impl Actor for SupervisorActor {
     ) -> Result<Children<Child>, ActorProcessingErr> {
         let mut children = Children::default();
         for start in starts {
-            spawn_listener(&myself, start, LISTENER_RESTART_WAIT_MIN, &mut children).await?;
+            spawn_listener(
+                &myself,
+                start,
+                Doubling::new(LISTENER_RESTART_WAIT_MIN, LISTENER_RESTART_WAIT_MAX),
+                &mut children,
+            )
+            .await?;
         }
         Ok(children)
     }
@@ -156,13 +163,13 @@ impl Actor for SupervisorActor {
     async fn handle(
         &self,
         myself: ActorRef<SupervisorMessage>,
-        SupervisorMessage::Restart(start, wait): SupervisorMessage,
+        SupervisorMessage::Restart(start, waits): SupervisorMessage,
         children: &mut Children<Child>,
     ) -> Result<(), ActorProcessingErr> {
         let name = start.spec.name;
-        if let Err(error) = spawn_listener(&myself, (*start).clone(), wait, children).await {
+        if let Err(error) = spawn_listener(&myself, (*start).clone(), waits, children).await {
             tracing::error!(listener = name, %error, "failed to restart a listener");
-            restart_later(&myself, *start, wait);
+            restart_later(&myself, *start, waits);
         }
         Ok(())
     }
@@ -177,7 +184,7 @@ impl Actor for SupervisorActor {
             && !child.start.gate.stop().is_cancelled()
         {
             tracing::error!(listener = child.start.spec.name, reason, "listener failed, restarting");
-            restart_later(&myself, child.start, child.wait);
+            restart_later(&myself, child.start, child.waits);
         }
         Ok(())
     }
@@ -186,16 +193,16 @@ impl Actor for SupervisorActor {
 async fn spawn_listener(
     myself: &ActorRef<SupervisorMessage>,
     start: ListenerStart,
-    wait: Duration,
+    waits: Doubling,
     children: &mut Children<Child>,
 ) -> Result<(), ActorProcessingErr> {
     let supervisor: ActorCell = myself.get_cell();
     let (listener, _) = ListenerActor::spawn_linked(None, ListenerActor, start.clone(), supervisor).await?;
-    children.insert(listener.get_id(), Child { start, wait });
+    children.insert(listener.get_id(), Child { start, waits });
     Ok(())
 }
 
-fn restart_later(myself: &ActorRef<SupervisorMessage>, start: ListenerStart, wait: Duration) {
-    let next_wait = (wait * 2).min(LISTENER_RESTART_WAIT_MAX);
-    remind(myself, wait, move || SupervisorMessage::Restart(Box::new(start), next_wait));
+fn restart_later(myself: &ActorRef<SupervisorMessage>, start: ListenerStart, mut waits: Doubling) {
+    let wait = waits.step();
+    remind(myself, wait, move || SupervisorMessage::Restart(Box::new(start), waits));
 }

@@ -1,6 +1,7 @@
 //! When a failed call is repeated, and when it is given up.
 
 use crate::limits::outside::{RETRY_PAUSE_MAX, RETRY_PAUSE_MIN};
+use cluster::runtime::Doubling;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -27,7 +28,7 @@ impl Backoff {
         if left.is_zero() || asked > left {
             return None;
         }
-        let step = RETRY_PAUSE_MIN.saturating_mul(2_u32.saturating_pow(self.failures)).min(RETRY_PAUSE_MAX);
+        let step = Doubling::new(RETRY_PAUSE_MIN, RETRY_PAUSE_MAX).after(self.failures);
         // Between half a step and a whole one, so that calls that failed together do not return together.
         let [random] = mail_core::ids::random::<1>();
         let pause = (step / 2 + step / 2 * u32::from(random) / u32::from(u8::MAX)).min(left).max(asked);

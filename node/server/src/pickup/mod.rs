@@ -22,6 +22,7 @@ use crate::spool::{Arrivals, Handle, Progress, Spool, Spooled};
 use crate::watchers::node_state::is_leaving;
 use cluster::DirectoryState;
 use cluster::live::Live;
+use cluster::runtime::Doubling;
 use cluster::runtime::blocking;
 use deferral::Stopwatch;
 use futures::FutureExt as _;
@@ -64,7 +65,7 @@ struct Waiting {
     is_counted: bool,
     is_logged: bool,
     due: Instant,
-    pause: Duration,
+    pauses: Doubling,
     deferred: Stopwatch,
 }
 
@@ -135,7 +136,7 @@ impl Pickup {
                 is_counted: false,
                 is_logged: false,
                 due: now,
-                pause: RETRY_FIRST,
+                pauses: Doubling::new(RETRY_FIRST, RETRY_LONGEST),
                 deferred: Stopwatch::default(),
             });
             let is_behind = !file.is_counted && file.uid.is_some_and(|uid| limited.contains(&uid));
@@ -144,7 +145,7 @@ impl Pickup {
                 if !std::mem::replace(&mut file.is_logged, true) {
                     tracing::warn!(file = file.name, uid = file.uid, reason, "mail of sendmail waits in the spool");
                 }
-                (file.due, file.pause) = (Instant::now() + file.pause, (file.pause * 2).min(RETRY_LONGEST));
+                file.due = Instant::now() + file.pauses.step();
             }
             limited.extend(file.uid.filter(|_| !file.is_counted));
             self.waiting.insert(file.name.clone(), file);

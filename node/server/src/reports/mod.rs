@@ -53,6 +53,7 @@ impl Reports {
         let (mut arrivals, mut missing) = (here?, Vec::new());
         for (node, answer) in others {
             let answer = answer
+                .map_err(|error| error.to_string())
                 .and_then(|answer| model::codec::decode::<Vec<Arrival>>(&answer).map_err(|error| error.to_string()));
             match answer {
                 Ok(more) => arrivals.extend(more),

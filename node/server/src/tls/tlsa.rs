@@ -23,7 +23,7 @@ pub fn answer(hostname: &str, tls: &Tls) -> Result<Bytes, String> {
 /// The node that gave no answer. An incomplete set of records would make others refuse its certificate.
 pub async fn of_all_nodes(cluster: &Cluster, hostname: &str, tls: &Tls) -> Result<BTreeSet<(String, String)>, String> {
     let mut answers = cluster.ask_members(Bytes::copy_from_slice(&[Query::Tlsa.tag()])).await;
-    answers.push((hostname.to_owned(), answer(hostname, tls)));
+    answers.push((hostname.to_owned(), Ok(answer(hostname, tls).map_err(|_| hostname)?)));
     let mut records: BTreeSet<(String, String)> = answers
         .into_iter()
         .map(|(node, answer)| answer.ok().and_then(|answer| codec::decode(&answer).ok()).ok_or(node))

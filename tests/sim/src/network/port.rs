@@ -62,7 +62,7 @@ impl Network for Attached {
             let answered = timeout_at(deadline, answer).await;
             sleep(links.delay()).await;
             match answered {
-                Ok(Ok(answer)) => answer.map_err(JoinError::Refused),
+                Ok(Ok(answer)) => answer.map_err(|error| JoinError::Refused(error.to_string())),
                 _ => Err(JoinError::Unknown("the answer did not come".into())),
             }
         })

@@ -92,9 +92,9 @@ pub fn start(
         domain: DOMAIN.to_owned(),
     };
     cluster.set_question_handler(Arc::new(move |question| {
-        let answer: Result<bytes::Bytes, String> = match Question::decode(&question) {
+        let answer: Result<bytes::Bytes, cluster::transport::AnyError> = match Question::decode(&question) {
             Ok(Question::Counts { day, slice }) => Ok(model::codec::encode(&counts.slice(day, slice)).into()),
-            other => Err(format!("unexpected query {other:?}")),
+            other => Err(format!("unexpected query {other:?}").into()),
         };
         Box::pin(std::future::ready(answer))
     }));

@@ -7,6 +7,7 @@ use crate::limits::push::{
     PUSH_CREDENTIAL_LOOK_INTERVAL, PUSH_GATHER, PUSH_INTERVAL, PUSH_LOOK_AGAIN_WAIT, PUSH_RETRY_FIRST,
     PUSH_RETRY_LONGEST, VERIFICATION_TRIES_MAX,
 };
+use cluster::runtime::Doubling;
 use cluster::runtime::sleep;
 use mail_core::accounts::Account;
 use mail_logins::auth::passwords::credential;
@@ -263,7 +264,7 @@ impl Subscriber {
 
 /// How long to wait after so many failures in a row: doubled each time, and at least what the push service wishes.
 fn retry_after(failures: u32, wish: Option<Duration>) -> Duration {
-    let doubled = PUSH_RETRY_FIRST.saturating_mul(1_u32.checked_shl(failures).unwrap_or(u32::MAX));
+    let doubled = Doubling::new(PUSH_RETRY_FIRST, PUSH_RETRY_LONGEST).after(failures);
     doubled.max(wish.unwrap_or_default()).min(PUSH_RETRY_LONGEST)
 }
 

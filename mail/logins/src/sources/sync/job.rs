@@ -3,6 +3,7 @@
 use super::SyncOptions;
 use crate::limits::sync::{DEFAULT_INTERVAL, POLL_INTERVAL, RETRY_WAIT_MAX, RETRY_WAIT_MIN};
 use crate::sources::Sources;
+use cluster::runtime::Doubling;
 use cluster::runtime::{Instant, beat, sleep};
 use mail_api::admin::{Source, SyncState};
 use mail_core::runner::JobHandle;
@@ -31,16 +32,16 @@ impl Sources {
 
     async fn keep_in_sync(self, source: Source, job: JobHandle) {
         let interval = source.sync_interval_seconds.map_or(DEFAULT_INTERVAL, Duration::from_secs);
-        let mut retry_wait = RETRY_WAIT_MIN;
+        let first_waits = Doubling::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX);
+        let mut waits = first_waits;
         loop {
             let synced = self.sync(&source, SyncOptions::default()).await.map(drop);
             job.note(&synced);
             if synced.is_ok() {
-                retry_wait = RETRY_WAIT_MIN;
+                waits = first_waits;
                 self.wait_until_due(&source.name, interval).await;
             } else {
-                sleep(retry_wait.min(interval)).await;
-                retry_wait = (retry_wait * 2).min(RETRY_WAIT_MAX);
+                sleep(waits.step().min(interval)).await;
             }
         }
     }

@@ -48,7 +48,9 @@ impl<'a> Peers<'a> {
         let mut message = vec![Query::Console.tag()];
         serde_json::to_writer(&mut message, question).ok()?;
         let answer = self.admin.services.cluster.ask(node, message.into(), ANSWER_TIMEOUT).await;
-        let parsed = answer.and_then(|answer| serde_json::from_slice(&answer).map_err(|error| error.to_string()));
+        let parsed = answer
+            .map_err(|error| error.to_string())
+            .and_then(|answer| serde_json::from_slice(&answer).map_err(|error| error.to_string()));
         parsed.inspect_err(|error| tracing::debug!(node = node.0, error, "a peer did not answer the console")).ok()
     }
 

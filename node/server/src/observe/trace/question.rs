@@ -78,7 +78,9 @@ async fn ask(cluster: &Cluster, config: &Config, question: Question) -> io::Resu
     let (read, others) = join(read, cluster.ask_members(asked.into())).await;
     let mut answers = vec![(config.name.clone(), Ok(read.map_err(io::Error::other)??))];
     for (name, reply) in others {
-        let lines = reply.and_then(|reply| codec::decode(&reply).map_err(|error| error.to_string()));
+        let lines = reply
+            .map_err(|error| error.to_string())
+            .and_then(|reply| codec::decode(&reply).map_err(|error| error.to_string()));
         answers.push((name, lines));
     }
     Ok(answers)
