@@ -23,6 +23,7 @@ use mail_core::retry::Retry;
 use mail_core::runner::Scope::{Directory, Node, Shards};
 use mail_core::runner::{Runner, Schedule};
 use mail_core::settings::Settings;
+use mail_junk::spam::Learner;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::learning::{existing_mail, kept_mail};
 use mail_logins::sources::Sources;
@@ -159,14 +160,15 @@ fn start_retention(runner: &Runner, proposer: &Proposer, alert_delay: Live<Durat
 
 fn start_spam(runner: &Runner, filter: SpamFilter, delivery: crate::delivery::Delivery) {
     let polls = || Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
-    runner.serve("spam-learning", Node, filter.clone(), SpamFilter::learn_from_backlog);
-    runner
-        .repeat("existing-mail", Directory, polls(), filter.clone(), |filter, _| existing_mail::round(filter).boxed());
+    runner.serve("spam-learning", Node, filter.learner.clone(), Learner::learn_from_backlog);
+    runner.repeat("existing-mail", Directory, polls(), filter.clone(), |filter, _| {
+        existing_mail::round(&filter.learner).boxed()
+    });
     runner.repeat("kept-mail", Shards, polls(), (filter.clone(), 0), |(filter, due_at), shard| {
-        kept_mail::round(filter, shard, due_at).boxed()
+        kept_mail::round(&filter.learner, shard, due_at).boxed()
     });
 
-    let (context, metrics) = (filter.context(), filter.metrics.clone());
+    let (context, metrics) = (filter.node.context(), filter.node.metrics.clone());
     let job = Expiry { context, metrics, delivery, defaults: Live::new(move || filter.retention_defaults()) };
     runner.repeat("junk-expiry-start", Directory, Schedule::every(JOB_POLL_INTERVAL), job.clone(), |job, _| {
         expiry::record_start(job).boxed()

@@ -211,7 +211,7 @@ impl Probed for Lists {
     }
 
     fn symptoms(services: &Services) -> u64 {
-        services.spam.refusing_lists() as u64
+        services.spam.judge.refusing_lists() as u64
     }
 
     fn probe<'a>(&'a self, services: &'a Services, list: &'a ListInUse) -> BoxFuture<'a, Option<Finding>> {

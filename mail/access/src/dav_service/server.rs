@@ -51,7 +51,7 @@ impl DavServer {
             }
             DavLogin::Token(token) => self.passwords.by_bearer(&client(Mechanism::OauthBearer), &token).await?,
         };
-        self.passwords.note_login(&grant);
+        self.passwords.last_logins.note(&grant);
         Ok((account, grant))
     }
 

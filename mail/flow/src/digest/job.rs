@@ -42,23 +42,23 @@ pub struct Digests {
 impl Digests {
     /// Does nothing until the next search is due. One account's failure does not stop the others.
     pub async fn round(&mut self, shard: GroupId) -> Outcome {
-        let (removals, now) = (self.filter.digest_removals(), self.filter.clock.trusted_now());
+        let (removals, now) = (self.filter.digest_removals(), self.filter.node.clock.trusted_now());
         let (Some(removals), Some(now)) = (removals, now) else { return Ok(()) };
         if Duration::from_millis(now.abs_diff(self.last_round)) < removals.search_interval() {
             return Ok(());
         }
-        if mail_core::backup_settings::may_be_trial(&self.filter.directory)? {
+        if mail_core::backup_settings::may_be_trial(&self.filter.node.directory)? {
             return Ok(());
         }
         let accounts = accounts_for_digest(&self.filter, shard).await?;
-        if !accounts.is_empty() && !self.filter.directory.catch_up().await {
+        if !accounts.is_empty() && !self.filter.node.directory.catch_up().await {
             return Err("the directory cannot be read".into());
         }
         let mut outcome = Ok(());
         for account in accounts {
             let served = self.serve(shard, account).await;
             outcome = outcome.and(served);
-            if !self.filter.cluster.leads(shard) {
+            if !self.filter.node.cluster.leads(shard) {
                 break;
             }
         }
@@ -66,7 +66,7 @@ impl Digests {
     }
 
     async fn serve(&self, shard: GroupId, account: AccountId) -> Outcome {
-        let Some(row) = self.filter.directory.account_by_id(account)? else { return Ok(()) };
+        let Some(row) = self.filter.node.directory.account_by_id(account)? else { return Ok(()) };
         let owner = Account { id: account, shard, address: row.address };
         let receipts = Receipts { filter: &self.filter, forwarding: self.delivery.forwarding() };
         let route = receipts.forwarding.digest_route(&owner).boxed().await;
@@ -78,7 +78,7 @@ impl Digests {
         let (Some(sending), Some(route)) = (sending, route) else { return Ok(()) };
         let Sending { mut id, .. } = sending;
         if faults::planted(Fault::DigestIdRandom) {
-            id = ids::operation(self.filter.clock.now());
+            id = ids::operation(self.filter.node.clock.now());
         }
         let written = write_digest(&self.filter, (shard, account), sending, self.site.get(), fingerprint);
         let Some(text) = written.await? else { return Ok(()) };
@@ -129,8 +129,8 @@ async fn store_digest(shards: &Shards, owner: &Account, id: MessageId, text: Str
 /// The accounts for which [`advance_digest`] may have work.
 async fn accounts_for_digest(spam: &SpamFilter, shard: GroupId) -> Result<Vec<AccountId>, StoreError> {
     let Some(removals) = spam.digest_removals() else { return Ok(Vec::new()) };
-    let (filter, now) = (spam.clone(), spam.clock.now());
-    let search = read_group(&spam.cluster, shard, move |from| {
+    let (filter, now) = (spam.clone(), spam.node.clock.now());
+    let search = read_group(&spam.node.cluster, shard, move |from| {
         let mut found = Vec::new();
         for (account, _) in lookup::accounts(from, None, usize::MAX)? {
             let Some((folder, _)) = &filter.watched_junk(from, account, &removals)? else { continue };
@@ -148,8 +148,10 @@ async fn accounts_for_digest(spam: &SpamFilter, shard: GroupId) -> Result<Vec<Ac
 
 /// Whether the account is disabled, or its digests may go elsewhere than to its inbox.
 fn may_have_left(spam: &SpamFilter, from: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
-    let forward = spam.directory.with_rows(|rows| forward::of(rows, account))?;
-    Ok(forward.is_some_and(|it| !it.keeps_copy) || spam.directory.is_disabled(account)? || is_filtered(from, account)?)
+    let forward = spam.node.directory.with_rows(|rows| forward::of(rows, account))?;
+    Ok(forward.is_some_and(|it| !it.keeps_copy)
+        || spam.node.directory.is_disabled(account)?
+        || is_filtered(from, account)?)
 }
 
 /// Brings the account's ledger up to date. Returns the digest that must be delivered; the next call records that.
@@ -160,19 +162,19 @@ async fn advance_digest(
     account: AccountId,
     route: u64,
 ) -> Result<Option<Sending>, StoreError> {
-    let (Some(removals), Some(now)) = (spam.digest_removals(), spam.clock.trusted_now()) else { return Ok(None) };
+    let (Some(removals), Some(now)) = (spam.digest_removals(), spam.node.clock.trusted_now()) else { return Ok(None) };
     let (filter, id) = (spam.clone(), ids::operation(now));
-    let planned = read_group(&spam.cluster, shard, move |from| {
+    let planned = read_group(&spam.node.cluster, shard, move |from| {
         let Some((folder, periods)) = &filter.watched_junk(from, account, &removals)? else {
             return Ok((None, None));
         };
         // The doubtful mail of a disabled account waits.
-        let is_reachable = filter.directory.account_by_id(account)?.is_some_and(|row| row.enabled);
+        let is_reachable = filter.node.directory.account_by_id(account)?.is_some_and(|row| row.enabled);
         let (junk, (before, changed)) = (Junk { from, account, folder, now }, Ledger::read(from, account, folder)?);
         let mut ledger = before.clone();
         ledger.settle(&junk, is_reachable)?;
         ledger.reroute(folder, route);
-        if filter.directory.is_disabled(account)? {
+        if filter.node.directory.is_disabled(account)? {
             ledger.start_over(folder);
         }
         ledger.examine(&junk, &|row| is_doubtful_junk(&filter, account, row))?;
@@ -184,7 +186,7 @@ async fn advance_digest(
     });
     let (command, sending) = planned.await?;
     let Some(command) = command else { return Ok(sending) };
-    match spam.context().proposer().propose(shard, command).await {
+    match spam.node.context().proposer().propose(shard, command).await {
         Ok(model::Reply::Objects { results, .. }) if results == [ObjectResult::Done] => Ok(sending),
         // Another leader was first, or the account is being removed.
         Ok(_) | Err(StoreError::Stale | StoreError::NonExistent | StoreError::NotPermitted) => Ok(None),
@@ -201,22 +203,22 @@ async fn write_digest(
     route: u64,
 ) -> Result<Option<String>, StoreError> {
     let Some(removals) = spam.digest_removals() else { return Ok(None) };
-    let (filter, now) = (spam.clone(), spam.clock.now());
-    let written = read_group(&spam.cluster, shard, move |from| {
-        let Some(owner) = filter.directory.account_by_id(account)? else { return Ok(None) };
+    let (filter, now) = (spam.clone(), spam.node.clock.now());
+    let written = read_group(&spam.node.cluster, shard, move |from| {
+        let Some(owner) = filter.node.directory.account_by_id(account)? else { return Ok(None) };
         let Some((junk, periods)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
         // The UIDs mean nothing in another folder.
         if Ledger::read(from, account, &junk)?.0.sending.as_ref() != Some(&sending) {
             return Ok(None);
         }
         let until = u32::try_from(now.saturating_add(periods.link_ms) / 1000).unwrap_or(u32::MAX);
-        let (signer, mut entries) = (site.zip(Key::of(&filter.directory)?), Vec::new());
+        let (signer, mut entries) = (site.zip(Key::of(&filter.node.directory)?), Vec::new());
         view::messages_of(from, account, junk.id, &sending.uids, &mut |_, row| {
             let email = EmailId::of(&row.hash);
             let token = |key: &Key| key.token(Claim { account, email, until, route }, owner.created_at);
             let link = signer.as_ref().map(|(site, key)| format!("{site}{FOLDER}{}", token(key)));
             entries.push(Entry {
-                summary: summarise_junk(&filter.cluster, &row),
+                summary: summarise_junk(&filter.node.cluster, &row),
                 received: row.internal_date,
                 email,
                 link,

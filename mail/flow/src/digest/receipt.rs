@@ -74,7 +74,7 @@ impl Receipts<'_> {
         }
         let original = row.recipients.first().and_then(|first| first.original.as_deref()?.split_once(';'));
         let Some((_, address)) = original else { return };
-        let Ok(Some((account, owner))) = filter.directory.account(address) else { return };
+        let Ok(Some((account, owner))) = filter.node.directory.account(address) else { return };
         let Ok(awaited) = awaited_digests(filter, owner.shard, account).await else { return };
         // The rows of one message differ in the last byte of their ids.
         let Some((id, Receipt::Missing)) = awaited.into_iter().find(|(id, _)| id.0[..15] == message.0[..15]) else {
@@ -90,11 +90,12 @@ impl Receipts<'_> {
         let filter = self.filter;
         let mut best = Receipt::Missing;
         for &account in accounts {
-            let holder = filter.directory.account_by_id(account).map_err(|_| StoreError::Unavailable)?;
+            let holder = filter.node.directory.account_by_id(account).map_err(|_| StoreError::Unavailable)?;
             let Some(holder) = holder.filter(|holder| holder.enabled) else { continue };
-            let (directory, filters, ids) = (filter.directory.clone(), self.forwarding.filters.cloned(), ids.to_vec());
-            let (defaults, now) = (filter.retention_defaults(), filter.clock.now());
-            let read = read_group(&filter.cluster, holder.shard, move |from| {
+            let (directory, filters, ids) =
+                (filter.node.directory.clone(), self.forwarding.filters.cloned(), ids.to_vec());
+            let (defaults, now) = (filter.retention_defaults(), filter.node.clock.now());
+            let read = read_group(&filter.node.cluster, holder.shard, move |from| {
                 for id in ids {
                     match state_of(from, account, id, &defaults, now)? {
                         State::Missing => {}
@@ -154,7 +155,7 @@ async fn awaited_digests(
     shard: GroupId,
     account: AccountId,
 ) -> Result<Vec<(MessageId, Receipt)>, StoreError> {
-    let read = read_group(&spam.cluster, shard, move |from| {
+    let read = read_group(&spam.node.cluster, shard, move |from| {
         let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(Vec::new()) };
         let (ledger, _) = Ledger::read(from, account, &junk)?;
         let mut awaited =

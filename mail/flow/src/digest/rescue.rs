@@ -40,18 +40,19 @@ impl<'a> Rescue<'a> {
         Box::pin(async move {
             let claim = Claim::read(token).ok_or(LinkRefusal::Invalid)?;
             let signed = || -> Result<_, LinkRefusal> {
-                let key = Key::of(&self.filter.directory).map_err(|_| LinkRefusal::Unavailable)?;
-                let row = self.filter.directory.account_by_id(claim.account).map_err(|_| LinkRefusal::Unavailable)?;
+                let key = Key::of(&self.filter.node.directory).map_err(|_| LinkRefusal::Unavailable)?;
+                let row =
+                    self.filter.node.directory.account_by_id(claim.account).map_err(|_| LinkRefusal::Unavailable)?;
                 let is_signed = |created_at| key.as_ref().is_some_and(|key| key.has_signed(token, created_at));
                 row.filter(|row| is_signed(row.created_at)).ok_or(LinkRefusal::Invalid)
             };
             // Only a real link may cost a read barrier. Behind it, the account may be gone or disabled (I18).
             signed()?;
-            if !self.filter.directory.catch_up().await {
+            if !self.filter.node.directory.catch_up().await {
                 return Err(LinkRefusal::Unavailable);
             }
             let row = Some(signed()?).filter(|row| row.enabled).ok_or(LinkRefusal::Invalid)?;
-            if self.filter.clock.now() / 1000 > u64::from(claim.until) {
+            if self.filter.node.clock.now() / 1000 > u64::from(claim.until) {
                 return Err(LinkRefusal::Expired);
             }
             let owner = Account { id: claim.account, shard: row.shard, address: row.address };
@@ -84,7 +85,8 @@ impl<'a> Rescue<'a> {
         Box::pin(async move {
             let account = owner.id;
             let (row, commands) =
-                match read_group(&self.filter.cluster, owner.shard, move |from| find(from, account, email)).await? {
+                match read_group(&self.filter.node.cluster, owner.shard, move |from| find(from, account, email)).await?
+                {
                     Found::Junk(row, commands) => (row, commands),
                     Found::Inbox(row) => (row, Vec::new()),
                     Found::Other(whereabouts) => return Ok(whereabouts),
@@ -94,7 +96,9 @@ impl<'a> Rescue<'a> {
             for command in commands {
                 if let Err(error) = self.mailboxes.change(owner, command).await {
                     // Another request, or expiry, may have been first.
-                    match read_group(&self.filter.cluster, owner.shard, move |from| find(from, account, email)).await? {
+                    match read_group(&self.filter.node.cluster, owner.shard, move |from| find(from, account, email))
+                        .await?
+                    {
                         Found::Junk(..) => return Err(error),
                         Found::Inbox(..) => break,
                         Found::Other(whereabouts) => return Ok(whereabouts),
@@ -109,8 +113,8 @@ impl<'a> Rescue<'a> {
     }
 
     async fn whereabouts(self, owner: &Account, email: EmailId) -> Result<Whereabouts, StoreError> {
-        let (cluster, account) = (self.filter.cluster.clone(), owner.id);
-        let read = read_group(&self.filter.cluster, owner.shard, move |from| match find(from, account, email)? {
+        let (cluster, account) = (self.filter.node.cluster.clone(), owner.id);
+        let read = read_group(&self.filter.node.cluster, owner.shard, move |from| match find(from, account, email)? {
             Found::Junk(row, ..) => {
                 let Summary { from, subject } = summarise_junk(&cluster, &row);
                 Ok(Found::Other(Whereabouts::Junk { from, subject }))

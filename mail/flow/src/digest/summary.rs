@@ -22,11 +22,11 @@ pub struct Summary {
 
 /// A message that cannot be read now is doubtful.
 pub fn is_doubtful_junk(spam: &SpamFilter, account: AccountId, row: &MessageRow) -> bool {
-    let body = spam.cluster.bodies().open_whole(&row.hash, row.size);
+    let body = spam.node.cluster.bodies().open_whole(&row.hash, row.size);
     let Ok(head) = body.and_then(|body| beginning(&body, HEAD_BYTES_MAX)) else { return true };
     let was_marked = || {
-        let Some((excerpt, _)) = read_junk(&spam.cluster, row) else { return false };
-        let sample = spam.directory.with_rows(|rows| learned(rows, Some(account), message_key(&excerpt)));
+        let Some((excerpt, _)) = read_junk(&spam.node.cluster, row) else { return false };
+        let sample = spam.node.directory.with_rows(|rows| learned(rows, Some(account), message_key(&excerpt)));
         matches!(sample, Ok(Some(sample)) if sample.label == Label::Spam)
     };
     doubt::is_doubtful(&head, row.saved_at != row.internal_date, was_marked)

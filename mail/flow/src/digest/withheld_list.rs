@@ -76,12 +76,12 @@ impl Lists {
     /// Does nothing until the next search is due, or while spam does not expire: it can then be rescued at any time, so
     /// the records of its copies are kept too.
     pub async fn round(&mut self) -> Outcome {
-        let (seconds, now) = (self.filter.retention_defaults().junk_seconds, self.filter.clock.trusted_now());
+        let (seconds, now) = (self.filter.retention_defaults().junk_seconds, self.filter.node.clock.trusted_now());
         let (Some(retention), Some(now)) = (seconds.map(Duration::from_secs), now) else { return Ok(()) };
         if now.abs_diff(self.last_round) < millis(SEARCH_INTERVAL.min(retention / 4)) {
             return Ok(());
         }
-        if mail_core::backup_settings::may_be_trial(&self.filter.directory)? {
+        if mail_core::backup_settings::may_be_trial(&self.filter.node.directory)? {
             return Ok(());
         }
         let listed = self.list_all(retention, now).boxed().await;
@@ -101,7 +101,7 @@ impl Lists {
         // The rest of a wave of spam may still be arriving.
         let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
         let (mut outcomes, mut failed) = (Vec::<Outcome>::new(), BTreeSet::<String>::new());
-        for (name, ledger) in HeldLedger::read_all(&self.filter.cluster).await? {
+        for (name, ledger) in HeldLedger::read_all(&self.filter.node.cluster).await? {
             if let Err(error) = self.confirm_received(&name, ledger, now).await {
                 outcomes.push(Err(error));
                 // Its last list may have arrived, and must not be sent again.
@@ -109,7 +109,7 @@ impl Lists {
             }
         }
         let mut held = self.held().await?;
-        let mut ledgers = HeldLedger::read_all(&self.filter.cluster).await?;
+        let mut ledgers = HeldLedger::read_all(&self.filter.node.cluster).await?;
         let mut postmasters = Postmasters::new();
         let mut names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
         names.retain(|name| !failed.contains(name));
@@ -194,8 +194,8 @@ impl Lists {
     /// By the domain of the alias.
     async fn held(&self) -> Result<BTreeMap<String, Vec<Held>>, StoreError> {
         let mut all = BTreeMap::<String, Vec<Held>>::new();
-        for shard in Vec::from_iter(self.filter.cluster.shards()) {
-            let read = read_group(&self.filter.cluster, shard, move |from| {
+        for shard in Vec::from_iter(self.filter.node.cluster.shards()) {
+            let read = read_group(&self.filter.node.cluster, shard, move |from| {
                 let (mut found, mut after) = (Vec::new(), None);
                 loop {
                     let page = view::list(from, after, EXPIRY_BATCH)?;
@@ -221,7 +221,7 @@ impl Lists {
 
     /// For a domain that is not local, or not known, this host's postmaster counts.
     fn postmaster(&self, domain: &str, now: UnixMillis) -> Result<Option<(Address, Vec<Target>)>, ReadError> {
-        let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
+        let policy = Policy { directory: &self.filter.node.directory, hostname: &self.hostname, now };
         let local = policy.directory.is_local_domain(domain)?.then_some(domain);
         for domain in local.into_iter().chain([policy.hostname]) {
             let Ok(to) = Address::from_parts("postmaster", domain) else { continue };
@@ -237,8 +237,8 @@ impl Lists {
     /// inbox, so the copy does not count.
     async fn send(&self, list: OwnMail, was_missed: bool) -> Outcome {
         let (id, text) = (list.id, list.text.clone());
-        let now = self.filter.clock.now();
-        let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
+        let now = self.filter.node.clock.now();
+        let policy = Policy { directory: &self.filter.node.directory, hostname: &self.hostname, now };
         let failed = |reply: protocols_smtp::Reply| format!("a list of held spam was not sent: {reply}");
         let targets = policy.targets_of_own_mail(&list.to).map_err(failed)?;
         let readers = self.delivery.forwarding().readers(None, targets).boxed().await.map_err(failed)?;
@@ -252,7 +252,8 @@ impl Lists {
             return Ok(());
         }
         tracing::warn!(%id, "held spam is kept: the postmaster has not taken the previous list");
-        let admin = read_group(&self.filter.cluster, GroupId::DIRECTORY, |rows| directory::first_admin(rows)).await?;
+        let admin =
+            read_group(&self.filter.node.cluster, GroupId::DIRECTORY, |rows| directory::first_admin(rows)).await?;
         if let Some((account, row)) = admin {
             let stored = notify_owner(&self.delivery.shards, (row.shard, account), id, text).await;
             stored.map_err(|reply| format!("a list of held spam was not delivered: {reply}"))?;
@@ -263,8 +264,8 @@ impl Lists {
 
 /// Its entry in the list.
 async fn describe_held(spam: &SpamFilter, held: Held) -> Result<String, StoreError> {
-    let (bodies, Held { shard, id, alias, row }) = (spam.cluster.bodies(), held);
-    let read = read_group(&spam.cluster, shard, move |from| {
+    let (bodies, Held { shard, id, alias, row }) = (spam.node.cluster.bodies(), held);
+    let read = read_group(&spam.node.cluster, shard, move |from| {
         let small = small_body::of(from, id)?.map(BodyReader::from);
         let body = small.or_else(|| bodies.open_whole(&row.hash, row.size).ok());
         let excerpt = body.and_then(|body| Step::Score.run(id, || Excerpt::read(&mut Source(&body)).ok()).flatten());

@@ -60,7 +60,7 @@ impl<F: ContentFilter> InboundSession<F> {
         }
         let is_submitting = self.client.is_submitting();
         if let Some(filter) = self.services.delivery.spam().filter(|_| !is_submitting)
-            && filter.is_trap(&recipient.address).await
+            && filter.learner.is_trap(&recipient.address).await
         {
             // A trap answers as a mailbox would.
             self.relayed.as_mut().map_or(Ok(()), |relayed| relayed.check_recipient(false, place))?;

@@ -53,7 +53,7 @@ impl Forwarding<'_> {
     async fn withhold_from(&self, spool: &mut Spool, to: &mut Resolved) -> io::Result<BTreeSet<Target>> {
         let (directory, address) = (&self.services.directory, to.recipient.address.clone());
         let is_allowed = self.assessment.content.as_deref().is_some_and(|(parsed, sender)| {
-            self.filter.is_allowed_in(address.domain(), &parsed.excerpt.authors, sender)
+            self.filter.judge.is_allowed_in(address.domain(), &parsed.excerpt.authors, sender)
         });
         // A domain's list comes before the cluster's.
         let mut unlisted = self.general.reasons.clone();
@@ -98,8 +98,8 @@ impl Forwarding<'_> {
     fn forwarders(&self, address: &Address) -> Vec<Forwarder> {
         let address = address.unquoted();
         let way = match self.assessment.content.as_deref() {
-            Some((parsed, sender)) => self.filter.way(&address, &parsed.excerpt.authors, sender),
-            None => self.filter.way(&address, &[], &Sender::default()),
+            Some((parsed, sender)) => self.filter.judge.way(&address, &parsed.excerpt.authors, sender),
+            None => self.filter.judge.way(&address, &[], &Sender::default()),
         };
         way.inspect_err(|error| Step::Score.report_failure(self.assessment.id, error)).unwrap_or_default().forwarders
     }
@@ -111,14 +111,16 @@ impl Forwarding<'_> {
         (account, to): (&Account, &Address),
         is_allowed: bool,
     ) -> io::Result<bool> {
-        let verdict = self.filter.verdict(self.assessment, Some(account.id)).await;
+        let verdict = self.filter.judge.verdict(self.assessment, Some(account.id)).await;
         if !verdict.can_be_rescued() || is_allowed {
             return Ok(!verdict.is_certain());
         }
         let content = self.assessment.content.clone().filter(|content| content.1.is_authenticated);
         let Some(content) = content else { return Ok(false) };
         // Delivery may yet find a rule, and could not forward the message then.
-        let Ok(rows) = read_until(&self.filter.cluster, account.shard, HISTORY_TIMEOUT).await else { return Ok(true) };
+        let Ok(rows) = read_until(&self.filter.node.cluster, account.shard, HISTORY_TIMEOUT).await else {
+            return Ok(true);
+        };
         let (id, mail, wishes) = (self.assessment.id, spool.envelope().mail.clone(), self.services.delivery.wishes());
         let target = LocalTarget::new(account.id, account.address.clone(), to.clone(), None);
         let found = spool.inspect(move |source, size| {

@@ -70,20 +70,20 @@ pub fn judge<'a>(
         let mut assessment = Assessment { id: spool.id(), content: None, reasons };
         if let Some(parsed) = spool.parse(filter).await? {
             let (sender, dns) = (Sender::of(&parsed.excerpt, spool.results()), &*services.screening.dns);
-            assessment.reasons.extend(filter.content_reasons(spool.id(), &parsed, &sender, dns).await);
+            assessment.reasons.extend(filter.judge.content_reasons(spool.id(), &parsed, &sender, dns).await);
             let content = assessment.content.insert(Arc::new((parsed, sender)));
             if spool.only_account().is_none() && !spool.is_editable() {
-                filter.share_content(spool.id(), content);
+                filter.judge.share_content(spool.id(), content);
             }
         }
         let mut withheld = None;
         if !spool.given().iter().all(|to| to.targets.iter().all(is_local)) {
-            let general = filter.verdict(&assessment, None).await;
+            let general = filter.judge.verdict(&assessment, None).await;
             let forwarding = Forwarding { services, filter, assessment: &assessment, general: &general };
             let targets = Box::pin(forwarding.withhold(spool)).await?;
             withheld = withheld_from(targets, spool, &general);
         }
-        let verdict = filter.verdict(&assessment, spool.only_account()).await;
+        let verdict = filter.judge.verdict(&assessment, spool.only_account()).await;
         spool.add_score(verdict.field());
         Ok(Judged { is_junk: verdict.is_spam, withheld, content: assessment.content })
     })

@@ -276,13 +276,13 @@ impl<F: ContentFilter> InboundSession<F> {
     fn learn_if_trapped(&self, excerpt: Option<&Excerpt>) {
         let is_sample = !self.traps.is_empty() && self.sender.is_some();
         if let (true, Some(filter), Some(excerpt)) = (is_sample, self.services.delivery.spam(), excerpt) {
-            filter.learn_trapped(excerpt);
+            filter.learner.learn_trapped(excerpt);
         }
     }
 
     fn note_submission(&self, recipients: &[Resolved]) {
         if let (Some(filter), Some(account)) = (self.services.delivery.spam(), self.client.account()) {
-            filter.record_correspondents(account, recipients.iter().map(|to| to.recipient.address.to_string()));
+            filter.judge.record_correspondents(account, recipients.iter().map(|to| to.recipient.address.to_string()));
         }
     }
 

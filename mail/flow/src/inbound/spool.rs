@@ -230,7 +230,7 @@ impl Spool {
     /// When the body is lost.
     pub async fn parse(&mut self, filter: &SpamFilter) -> io::Result<Option<Parsed>> {
         let (id, filter) = (self.id, filter.clone());
-        self.inspect(move |source, _| filter.parse(id, source)).await
+        self.inspect(move |source, _| filter.judge.parse(id, source)).await
     }
 
     /// Calls `read` on a blocking thread with the complete message and its size, if it has a body for mailboxes here.

@@ -232,7 +232,7 @@ pub fn record_queued(owner: &Account, new: &NewQueued, spam: Option<&SpamFilter>
     let NewQueued { message: id, row, .. } = new;
     if let Some(spam) = spam {
         let named = row.recipients.iter().filter(|to| to.original.is_none());
-        spam.record_correspondents(owner.id, named.map(|to| to.address.clone()));
+        spam.judge.record_correspondents(owner.id, named.map(|to| to.address.clone()));
     }
     let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());
     let to = listed(row.recipients.iter().map(|to| &to.address));

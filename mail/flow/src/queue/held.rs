@@ -22,7 +22,7 @@ impl Worker {
     pub(super) fn expires_at(&self, job: &Job) -> UnixMillis {
         let expiry = self.expiry.get();
         let usual = expiry.of(job.row.accepted_at, job.row.expires_at);
-        let released_at = self.screened(job).map(|(spam, account)| spam.released_at(account));
+        let released_at = self.screened(job).map(|(spam, account)| spam.holds.released_at(account));
         let released_at = released_at.filter(|at| *at >= job.row.accepted_at);
         released_at.map_or(usual, |at| usual.max(at.saturating_add(expiry.lifetime_ms)))
     }
@@ -30,14 +30,14 @@ impl Worker {
     /// Whether a message must be put on hold instead of being sent.
     pub(super) async fn must_hold(&self, job: &Job) -> bool {
         let Some((spam, account)) = self.screened(job) else { return false };
-        spam.screen_outgoing(account, job.message, &job.row, self.open(job)).await
+        spam.holds.screen_outgoing(account, job.message, &job.row, self.open(job)).await
     }
 
     /// Counts the recipients that other servers have accepted and rejected in one attempt.
     pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, mut bounced: Vec<usize>) {
         if let Some((spam, account)) = self.screened(job) {
             bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !is_archive_copy(to)));
-            spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
+            spam.holds.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
             if !bounced.is_empty() {
                 announce_hold(&self.delivery.shards, spam, account).boxed().await;
             }
@@ -68,7 +68,7 @@ impl Worker {
         tracing::info!(id = %message, "message held with its account's outgoing mail");
         // A concurrent release may have read this shard before the report.
         let Some((spam, account)) = self.screened(job) else { return };
-        if spam.is_released(account).await {
+        if spam.holds.is_released(account).await {
             self.change_hold(job, QueueCommand::Retry { message }).await;
         } else {
             announce_hold(&self.delivery.shards, spam, account).boxed().await;

@@ -18,11 +18,11 @@ use protocols_base::retention::Defaults;
 impl SpamFilter {
     /// The site's settings for expiry, as this node knows them.
     pub fn retention_defaults(&self) -> Defaults {
-        let values = self.settings.current();
+        let values = self.node.settings.current();
         Defaults {
-            is_supported: Feature::FolderRetention.is_in(self.cluster.active_format_stale()),
+            is_supported: Feature::FolderRetention.is_in(self.node.cluster.active_format_stale()),
             folders: values.folder_retention.clone(),
-            junk_seconds: Some(values.junk_retention.as_secs()).filter(|seconds| *seconds > 0 && self.is_on()),
+            junk_seconds: Some(values.junk_retention.as_secs()).filter(|seconds| *seconds > 0 && self.node.is_on()),
         }
     }
 }

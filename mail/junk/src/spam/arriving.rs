@@ -1,8 +1,8 @@
 //! Lets delivery on this node use what reception has read of a message, instead of reading it again. An entry is valid
 //! while its session holds it, so their number is bounded by the sessions. Without one, delivery reads the body (I13).
 
-use super::SpamFilter;
 use super::judge::Content;
+use crate::spam::Judge;
 use model::MessageId;
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
@@ -23,7 +23,7 @@ impl Arriving {
     }
 }
 
-impl SpamFilter {
+impl Judge {
     /// Offers `content` to delivery until the caller drops it. The message must be stored as it was read.
     pub fn share_content(&self, id: MessageId, content: &Arc<Content>) {
         self.evidence.arriving.insert(id, content);

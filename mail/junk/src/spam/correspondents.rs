@@ -1,9 +1,10 @@
 //! Records the addresses that accounts write to, in batches and after the message was accepted. An address that is lost
 //! to a crash or a failed proposal is recorded with the next message to it.
 
+use super::address_hash;
 use super::sender::normalised;
-use super::{SpamFilter, address_hash};
 use crate::limits::spam::evidence::{CORRESPONDENTS_PENDING_MAX, CORRESPONDENTS_WAIT};
+use crate::spam::Judge;
 use cluster::runtime::{blocking, sleep, spawn};
 use futures::future::join_all;
 use model::AccountId;
@@ -37,10 +38,10 @@ impl Pending {
     }
 }
 
-impl SpamFilter {
+impl Judge {
     /// Notes the recipients of a message that an account has sent. Returns at once.
     pub fn record_correspondents(&self, account: AccountId, recipients: impl IntoIterator<Item = String>) {
-        if !self.is_on() {
+        if !self.node.is_on() {
             return;
         }
         let addresses = recipients.into_iter().filter_map(|address| normalised(&address));
@@ -53,14 +54,14 @@ impl SpamFilter {
         loop {
             sleep(CORRESPONDENTS_WAIT).await;
             let Some(batch) = self.evidence.correspondents.take() else { return };
-            let directory = self.directory.clone();
+            let directory = self.node.directory.clone();
             let is_new = move |&(account, address): &(AccountId, AddressHash)| {
                 !directory.with_rows(|rows| is_correspondent(rows, account, address)).unwrap_or(false)
             };
             let new: Vec<(AccountId, AddressHash)> =
                 blocking(move || batch.into_iter().filter(is_new).collect()).await.unwrap_or_default();
             let record = |own: &[(AccountId, AddressHash)]| {
-                self.add_correspondents(own[0].0, own.iter().map(|(_, address)| *address).collect())
+                self.samples.add_correspondents(own[0].0, own.iter().map(|(_, address)| *address).collect())
             };
             let proposals: Vec<_> = new.chunk_by(|one, next| one.0 == next.0).map(record).collect();
             if let Some(error) = join_all(proposals).await.into_iter().find_map(Result::err) {

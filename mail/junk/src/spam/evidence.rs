@@ -8,7 +8,8 @@ use super::correspondents::Pending;
 use super::rules_index::LocalNames;
 use super::sender::{Sender, normalised};
 use super::uribl::DomainLists;
-use super::{SpamFilter, history, lists};
+use super::{history, lists};
+use crate::spam::Judge;
 use cluster::runtime::blocking;
 use mail_core::accounts::Account;
 use mail_core::optional::Step;
@@ -32,7 +33,7 @@ pub(super) struct Evidence {
     pub correspondents: Pending,
 }
 
-impl SpamFilter {
+impl Judge {
     /// The index in which senders are looked up.
     pub fn contacts(&self) -> ContactIndex {
         self.evidence.contacts.clone()
@@ -41,7 +42,7 @@ impl SpamFilter {
     /// Without an account, only the cluster's list and domains count. What cannot be read is left out (I16).
     pub async fn account_reasons(&self, account: Option<&Account>, excerpt: &Excerpt, sender: &Sender) -> Vec<Reason> {
         let mut reasons = self.or_no_reasons(self.imitations(account, excerpt).await);
-        reasons.extend(self.or_no_reasons(self.directory.with_rows(|rows| {
+        reasons.extend(self.or_no_reasons(self.node.directory.with_rows(|rows| {
             let listed = lists::reason(rows, account, &excerpt.authors, sender)?;
             let known = account.map_or(Ok(None), |account| history::known_sender(rows, account.id, sender))?;
             Ok(listed.into_iter().chain(known).collect())
@@ -52,16 +53,16 @@ impl SpamFilter {
     async fn imitations(&self, account: Option<&Account>, excerpt: &Excerpt) -> Result<Vec<Reason>, ReadError> {
         let home = account.map(|account| domain_of(&account.address).to_owned());
         let is_list_post = excerpt.sender_fields.iter().any(|(name, _)| *name == "list-id");
-        let current = self.evidence.names.read_if_current(&self.cluster, GroupId::DIRECTORY, |names, rows| {
+        let current = self.evidence.names.read_if_current(&self.node.cluster, GroupId::DIRECTORY, |names, rows| {
             let imitations = Imitations { names, rows: &rows, home: home.as_deref(), is_list_post };
             imitations.reasons(&excerpt.authors, &excerpt.reply_to)
         });
         if let Some(reasons) = current {
             return reasons;
         }
-        let (filter, authors, reply_to) = (self.clone(), excerpt.authors.clone(), excerpt.reply_to.clone());
+        let (judge, authors, reply_to) = (self.clone(), excerpt.authors.clone(), excerpt.reply_to.clone());
         let compare = move || {
-            filter.evidence.names.read(&filter.cluster, GroupId::DIRECTORY, filter.clock.now(), |names, rows| {
+            judge.evidence.names.read(&judge.node.cluster, GroupId::DIRECTORY, judge.node.clock.now(), |names, rows| {
                 Imitations { names, rows: &rows, home: home.as_deref(), is_list_post }.reasons(&authors, &reply_to)
             })
         };
@@ -71,7 +72,7 @@ impl SpamFilter {
     pub(super) fn or_no_reasons(&self, result: Result<Vec<Reason>, impl Display>) -> Vec<Reason> {
         result.unwrap_or_else(|error| {
             Step::Score.count_failure();
-            self.metrics.spam.failures.increment();
+            self.node.metrics.spam.failures.increment();
             tracing::warn!(%error, "spam filter could not read rows, judging without them");
             Vec::new()
         })

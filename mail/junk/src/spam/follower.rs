@@ -1,9 +1,9 @@
 //! Derives this node's model from the samples in its copy of the directory (I13), on a blocking thread.
 
-use super::SpamFilter;
 use crate::limits::spam::samples::{
     FIRST_MODEL_WAIT_MAX, POLL_INTERVAL, SAMPLES_PER_READ, TRAINING_PAUSE_FACTOR, TRAINING_PAUSE_MAX,
 };
+use crate::spam::Samples;
 use cluster::runtime::{Instant, beat, blocking, timeout};
 use cluster::{Notice, ProposeError};
 use faults::Fault;
@@ -33,7 +33,7 @@ struct Training {
     totals: Totals,
 }
 
-impl SpamFilter {
+impl Samples {
     /// The latest model of this node, which may be seconds behind the samples.
     pub fn model(&self) -> Model {
         self.follower.model.lock().clone()
@@ -56,18 +56,18 @@ impl SpamFilter {
     /// # Errors
     /// `Unavailable` when the directory has no quorum or cannot be read.
     pub async fn caught_up(&self) -> Result<Model, ProposeError> {
-        self.directory.catch_up_for_change(&self.cluster).await?;
+        self.node.directory.catch_up_for_change(&self.node.cluster).await?;
         self.refresh_model().await.map_err(|_| ProposeError::Unavailable)?;
         Ok(self.model())
     }
 
     /// Keeps the model current while the filter is on.
     pub fn start_following(&self, runner: &Runner) {
-        runner.serve("spam-model", Scope::Node, self.clone(), SpamFilter::follow_samples);
+        runner.serve("spam-model", Scope::Node, self.clone(), Samples::follow_samples);
     }
 
     async fn follow_samples(self, job: JobHandle) {
-        let snapshots = follow(&self.cluster, GroupId::DIRECTORY, |notice| {
+        let snapshots = follow(&self.node.cluster, GroupId::DIRECTORY, |notice| {
             self.follower.must_reload.fetch_or(notice == Notice::Lagged, Ordering::Relaxed);
         });
         futures::future::join(snapshots, self.poll_samples(&job)).await;
@@ -76,7 +76,7 @@ impl SpamFilter {
     async fn poll_samples(&self, job: &JobHandle) {
         loop {
             let started = Instant::now();
-            let refreshed = if self.is_on() { self.refresh_model().await } else { Ok(()) };
+            let refreshed = if self.node.is_on() { self.refresh_model().await } else { Ok(()) };
             job.report(refreshed.map_err(Into::into));
             beat((started.elapsed() * TRAINING_PAUSE_FACTOR).clamp(POLL_INTERVAL, TRAINING_PAUSE_MAX)).await;
         }
@@ -84,13 +84,14 @@ impl SpamFilter {
 
     async fn refresh_model(&self) -> Result<(), ReadError> {
         let mut current = Arc::clone(&self.follower.training).lock_owned().await;
-        let totals = self.directory.with_rows(rows::totals)?;
+        let totals = self.node.directory.with_rows(rows::totals)?;
         if self.follower.must_reload.swap(false, Ordering::Relaxed) {
             *current = Training::default();
         } else if current.totals == totals {
             return Ok(());
         }
-        let replica = self.cluster.export(GroupId::DIRECTORY).ok_or_else(|| ReadError("no local directory".into()))?;
+        let replica =
+            self.node.cluster.export(GroupId::DIRECTORY).ok_or_else(|| ReadError("no local directory".into()))?;
         let follower = Arc::clone(&self.follower);
         let trained = blocking(move || {
             // After an error or a panic, the next attempt starts from nothing.

@@ -2,9 +2,9 @@
 //!
 //! If ann forwards her mail to bob and has blocked its author, bob must not get it in his inbox.
 
-use super::SpamFilter;
 use super::lists::{self, ListScope};
 use super::sender::Sender;
+use crate::spam::Judge;
 use mail_core::accounts::{Account, account_of};
 use mail_core::directory::{Resolution, normalise_domain};
 use model::directory::forward;
@@ -32,13 +32,13 @@ pub struct Forwarder {
     pub targets: Vec<Target>,
 }
 
-impl SpamFilter {
+impl Judge {
     /// The accounts that an address leads to without forwarding.
     ///
     /// # Errors
     /// When the directory cannot be read.
     pub fn members(&self, address: &str) -> Result<BTreeSet<AccountId>, ReadError> {
-        let Resolution::Targets(targets) = self.directory.resolve(address)? else { return Ok(BTreeSet::new()) };
+        let Resolution::Targets(targets) = self.node.directory.resolve(address)? else { return Ok(BTreeSet::new()) };
         Ok(targets.iter().filter_map(account_of).collect())
     }
 
@@ -46,7 +46,7 @@ impl SpamFilter {
     pub fn is_allowed_in(&self, domain: &str, authors: &[Author], sender: &Sender) -> bool {
         let Ok(domain) = normalise_domain(domain) else { return false };
         let scopes = [ListScope::Domain(domain)];
-        let listed = self.directory.with_rows(|rows| lists::reason_in(rows, scopes, authors, sender));
+        let listed = self.node.directory.with_rows(|rows| lists::reason_in(rows, scopes, authors, sender));
         self.or_no_reasons(listed.map(Vec::from_iter)).iter().any(|reason| reason.cause == Cause::Allowed)
     }
 
@@ -58,22 +58,22 @@ impl SpamFilter {
         let members = self.members(address)?;
         let mut is_forwarded = false;
         for member in &members {
-            is_forwarded |= self.directory.with_rows(|rows| forward::of(rows, *member))?.is_some();
+            is_forwarded |= self.node.directory.with_rows(|rows| forward::of(rows, *member))?.is_some();
         }
         // Most mail is not forwarded, and the members are remembered while a walk is not.
         if !is_forwarded {
             return Ok(Way { reached: members, ..Way::default() });
         }
 
-        let mut follower = Follower { filter: self, authors, sender, way: Way::default(), decided: BTreeMap::new() };
-        self.directory.trace(address, &mut follower)?;
+        let mut follower = Follower { judge: self, authors, sender, way: Way::default(), decided: BTreeMap::new() };
+        self.node.directory.trace(address, &mut follower)?;
         Ok(follower.way)
     }
 }
 
 /// Stops the walk at each account that blocks the author.
 struct Follower<'a> {
-    filter: &'a SpamFilter,
+    judge: &'a Judge,
     authors: &'a [Author],
     sender: &'a Sender,
     way: Way,
@@ -95,7 +95,7 @@ impl Visitor for Follower<'_> {
 
 impl Follower<'_> {
     fn decide(&mut self, id: AccountId) -> Result<Next, ReadError> {
-        let directory = &self.filter.directory;
+        let directory = &self.judge.node.directory;
         let Some(row) = directory.account_by_id(id)? else { return Ok(Next::Stop) };
         let account = Account::of(id, row);
 

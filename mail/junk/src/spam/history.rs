@@ -2,10 +2,10 @@
 //! a thread with own mail. A contact decides by itself, unless the sender is marked as spam. Threads and contacts need
 //! the account's shard.
 
-use super::SpamFilter;
 use super::lists::without_tag;
 use super::sender::Sender;
 use crate::limits::spam::evidence::{HISTORY_TIMEOUT, THREAD_MESSAGES_MAX};
+use crate::spam::Judge;
 use cluster::runtime::timeout;
 use mail_core::accounts::Account;
 use mail_core::delegation::Call;
@@ -73,16 +73,16 @@ pub(super) struct SearchShard {
 
 impl Call for SearchShard {
     const KIND: &'static str = "spam.history";
-    type Context = SpamFilter;
+    type Context = Judge;
     type Answer = Option<Finding>;
 
-    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
-        let (SearchShard { shard, search }, contacts) = (self, filter.contacts());
-        read_group(&filter.cluster, shard, move |rows| search.find(&contacts, rows)).await
+    async fn run(self, judge: Judge) -> Result<Self::Answer, StoreError> {
+        let (SearchShard { shard, search }, contacts) = (self, judge.contacts());
+        read_group(&judge.node.cluster, shard, move |rows| search.find(&contacts, rows)).await
     }
 }
 
-impl SpamFilter {
+impl Judge {
     /// The findings in the shard, for a message that would go to Junk. None if the shard does not answer in time;
     /// delivery then asks again.
     pub async fn rescuing_reasons(&self, account: &Account, excerpt: &Excerpt, sender: &Sender) -> Vec<Reason> {
@@ -98,7 +98,8 @@ impl SpamFilter {
         sender: &Sender,
     ) -> Result<Option<Reason>, Box<dyn Error + Send + Sync>> {
         let Some(question) = self.history_of(account.id, excerpt, sender)? else { return Ok(None) };
-        let found = self.delegator().call(account, SearchShard { shard: account.shard, search: question.search }, self);
+        let found =
+            self.node.delegator().call(account, SearchShard { shard: account.shard, search: question.search }, self);
         Ok(found.await.map_err(|error| error.to_string())?.map(Finding::reason))
     }
 
@@ -110,7 +111,7 @@ impl SpamFilter {
         sender: &Sender,
     ) -> Result<Option<Question>, ReadError> {
         let Some(address) = sender.authenticated() else { return Ok(None) };
-        let known = self.directory.with_rows(|rows| known_sender(rows, account, sender))?;
+        let known = self.node.directory.with_rows(|rows| known_sender(rows, account, sender))?;
         if known.as_ref().is_some_and(|reason| reason.cause == Cause::MarkedSpam) {
             return Ok(None);
         }

@@ -1,8 +1,10 @@
 //! Gathers the reasons for a message, and then for each account, and has [`Verdict::of`] decide.
 //! A step that fails contributes no reasons (I16).
 
-use super::SpamFilter;
 use super::sender::Sender;
+use crate::spam::FilterNode;
+use crate::spam::Samples;
+use crate::spam::evidence::Evidence;
 use cluster::runtime::blocking;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
@@ -14,6 +16,14 @@ use spam::reason::{Cause, Points};
 use spam::{Excerpt, Features, Reason, Verdict};
 use std::io;
 use std::sync::Arc;
+
+/// Gathers the reasons for a verdict. Clones share its caches.
+#[derive(Clone)]
+pub struct Judge {
+    pub(super) node: Arc<FilterNode>,
+    pub(super) samples: Samples,
+    pub(super) evidence: Arc<Evidence>,
+}
 
 /// The threshold while `junk-score` is not set.
 pub const JUNK_SCORE_DEFAULT: u32 = 5;
@@ -54,7 +64,7 @@ impl Parsed {
     }
 }
 
-impl SpamFilter {
+impl Judge {
     /// Parses a message; `None` after a failure, which is logged and counted. Blocks.
     pub fn parse(&self, id: MessageId, source: &mut dyn ReadAt) -> Option<Parsed> {
         let read = || Parsed::read(source).inspect_err(|error| Step::Score.report_failure(id, error)).ok();
@@ -77,7 +87,7 @@ impl SpamFilter {
     pub fn verdict<'a>(&'a self, assessment: &'a Assessment, account: Option<AccountId>) -> BoxFuture<'a, Verdict> {
         Box::pin(async move {
             let Assessment { id, content, reasons } = assessment;
-            let without_content = || Verdict::of(reasons.clone(), self.threshold());
+            let without_content = || Verdict::of(reasons.clone(), self.node.threshold());
             let Some((parsed, sender)) = content.as_deref() else { return without_content() };
             let verdict = Step::Score.run_async(*id, self.decide(parsed, sender, reasons.clone(), account)).await;
             self.count_failure(verdict).unwrap_or_else(without_content)
@@ -119,23 +129,25 @@ impl SpamFilter {
             spam::rules::weigh_forged_link(&mut reasons);
         }
         // Delivery reports an account that cannot be looked up.
-        let row = id.and_then(|id| self.directory.account_by_id(id).ok().flatten());
+        let row = id.and_then(|id| self.node.directory.account_by_id(id).ok().flatten());
         let account = id.zip(row).map(|(id, row)| Account::of(id, row));
         reasons.extend(self.account_reasons(account.as_ref(), &parsed.excerpt, sender).await);
-        let model = self.trained_model().await;
+        let model = self.samples.trained_model().await;
         reasons.extend(model.reasons(id.map(|id| id.0), &parsed.features, parsed.prior));
-        let verdict = Verdict::of(reasons, self.threshold());
+        let verdict = Verdict::of(reasons, self.node.threshold());
         let Some(account) = account.filter(|_| verdict.can_be_rescued()) else { return verdict };
         let rescuing = self.rescuing_reasons(&account, &parsed.excerpt, sender).await;
         Verdict::of([verdict.reasons, rescuing].concat(), verdict.threshold)
     }
 
+    fn count_failure<T>(&self, result: Option<T>) -> Option<T> {
+        self.node.metrics.spam.failures.add(result.is_none().into());
+        result
+    }
+}
+
+impl FilterNode {
     pub fn threshold(&self) -> Points {
         Points::whole(self.settings.current().junk_score.unwrap_or(JUNK_SCORE_DEFAULT))
-    }
-
-    fn count_failure<T>(&self, result: Option<T>) -> Option<T> {
-        self.metrics.spam.failures.add(result.is_none().into());
-        result
     }
 }

@@ -2,8 +2,8 @@
 
 pub use model::directory::spam::{Listing as ListAction, Scope as ListScope};
 
-use super::SpamFilter;
 use super::sender::{Sender, normalised};
+use crate::spam::FilterNode;
 use cluster::runtime::blocking;
 use mail_core::accounts::Account;
 use mail_core::directory::{local_domain, normalise_new_address, unquoted};
@@ -16,6 +16,13 @@ use spam::Author;
 use spam::reason::{Cause, Reason};
 use spam::rules::with_parents;
 use std::fmt::Display;
+use std::sync::Arc;
+
+/// Reads and changes the lists of allowed and blocked senders.
+#[derive(Clone)]
+pub struct SenderLists {
+    pub(super) node: Arc<FilterNode>,
+}
 
 /// An entry of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,7 +88,7 @@ pub fn parse_sender(text: &str) -> Result<String, ListError> {
     Ok(address)
 }
 
-impl SpamFilter {
+impl SenderLists {
     /// Adds or replaces an entry; `None` removes it. Returns the sender as it is stored.
     ///
     /// # Errors
@@ -93,13 +100,13 @@ impl SpamFilter {
         action: Option<ListAction>,
     ) -> Result<String, ListError> {
         let (sender, limit) = (parse_sender(sender)?, scope.entries_max());
-        if !supports(&self.cluster, Feature::SpamFilter).await.map_err(unavailable)? {
+        if !supports(&self.node.cluster, Feature::SpamFilter).await.map_err(unavailable)? {
             return Err(ListError::Refused("allow and block lists need format 17; upgrade all nodes first".into()));
         }
         let command = SpamCommand::SetListing { scope, sender: sender.clone(), listing: action };
-        let Reply::Refused(refusal) = self.propose(command).await.map_err(unavailable)? else {
+        let Reply::Refused(refusal) = self.node.propose(command).await.map_err(unavailable)? else {
             // So that the next message on this node finds it.
-            self.directory.catch_up().await;
+            self.node.directory.catch_up().await;
             return Ok(sender);
         };
         Err(ListError::Refused(match refusal {
@@ -115,8 +122,8 @@ impl SpamFilter {
     /// # Errors
     /// `Unavailable` when the directory cannot be read.
     pub async fn list_entries(&self, scope: ListScope) -> Result<Vec<ListEntry>, ListError> {
-        self.directory.catch_up().await;
-        let (directory, wanted) = (self.directory.clone(), scope.clone());
+        self.node.directory.catch_up().await;
+        let (directory, wanted) = (self.node.directory.clone(), scope.clone());
         let rows = blocking(move || directory.with_rows(|rows| list(rows, &wanted))).await.map_err(unavailable)?;
         let entry = |(sender, action)| ListEntry { scope: scope.clone(), sender, action };
         Ok(rows.map_err(unavailable)?.into_iter().map(entry).collect())

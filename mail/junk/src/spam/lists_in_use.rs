@@ -40,7 +40,7 @@ impl ListInUse {
         match self {
             ListInUse::Dnsbl(zone, purpose) => DnsList::new(zone.clone()).probe(dns, *purpose).await,
             ListInUse::Dnswl(zone) => DnsList::new(zone.clone()).probe(dns, Purpose::Allow).await,
-            ListInUse::Uribl(zone) => filter.domain_list(zone).probe(dns).await,
+            ListInUse::Uribl(zone) => filter.judge.domain_list(zone).probe(dns).await,
         }
     }
 

@@ -1,7 +1,8 @@
 //! Turns messages into samples, and proposes changes to the filter's rows.
 
-use super::SpamFilter;
 use crate::limits::spam::samples::MESSAGE_KEY_WORDS;
+use crate::spam::FilterNode;
+use crate::spam::follower::Follower;
 use cluster::ProposeError;
 use mail_core::directory::normalise_address;
 use mail_core::ids;
@@ -12,6 +13,14 @@ use model::directory::spam::{AddressHash, Label, MessageKey, Origin, Sample, Spa
 use model::limits::{CORRESPONDENTS_PER_ENTRY_MAX, SPAM_FEATURES_MAX, SPAM_SAMPLES_PER_ENTRY_MAX};
 use model::{AccountId, Feature, Reply};
 use spam::{Excerpt, Features};
+use std::sync::Arc;
+
+/// The samples in the directory, and the model that this node has trained on them. Clones share it.
+#[derive(Clone)]
+pub struct Samples {
+    pub(super) node: Arc<FilterNode>,
+    pub(super) follower: Arc<Follower>,
+}
 
 const _: () = assert!(spam::limits::FEATURES_MAX <= SPAM_FEATURES_MAX);
 
@@ -69,7 +78,7 @@ pub fn origin_name(origin: Origin) -> &'static str {
     }
 }
 
-impl SpamFilter {
+impl Samples {
     /// Stores any number of samples, in order. Returns how many were new or replaced another.
     ///
     /// # Errors
@@ -82,7 +91,7 @@ impl SpamFilter {
             let names = (label_name(run[0].label), origin_name(run[0].origin));
             for samples in run.chunks(SPAM_SAMPLES_PER_ENTRY_MAX) {
                 let count = self.propose_counted(SpamCommand::Learn { samples: samples.to_vec() }).await?;
-                (0..count).for_each(|_| self.metrics.spam.samples.increment(names));
+                (0..count).for_each(|_| self.node.metrics.spam.samples.increment(names));
                 stored += count;
             }
         }
@@ -119,11 +128,17 @@ impl SpamFilter {
         addresses: Vec<AddressHash>,
     ) -> Result<(), ProposeError> {
         for addresses in addresses.chunks(CORRESPONDENTS_PER_ENTRY_MAX) {
-            self.propose(SpamCommand::AddCorrespondents { account, addresses: addresses.to_vec() }).await?;
+            self.node.propose(SpamCommand::AddCorrespondents { account, addresses: addresses.to_vec() }).await?;
         }
         Ok(())
     }
 
+    async fn propose_counted(&self, command: SpamCommand) -> Result<u64, ProposeError> {
+        Ok(if let Reply::Counted { messages } = self.node.propose(command).await? { messages } else { 0 })
+    }
+}
+
+impl FilterNode {
     /// Proposes one entry, and retries it through elections.
     ///
     /// # Errors
@@ -134,10 +149,6 @@ impl SpamFilter {
         }
         let (operation, command) = (ids::operation(self.clock.now()), DirectoryCommand::Spam(command));
         propose_in_directory(&self.cluster, operation, command).await
-    }
-
-    async fn propose_counted(&self, command: SpamCommand) -> Result<u64, ProposeError> {
-        Ok(if let Reply::Counted { messages } = self.propose(command).await? { messages } else { 0 })
     }
 }
 

@@ -1,13 +1,13 @@
 //! How far the model's training is, for users.
 
-use super::SpamFilter;
+use crate::spam::Samples;
 use mail_api::account::LackingSamples;
 use spam::Label;
 
-impl SpamFilter {
+impl Samples {
     /// From this node's model, without reading samples; `None` while the filter is off.
     pub async fn lacking_samples(&self) -> Option<LackingSamples> {
-        if !self.is_on() {
+        if !self.node.is_on() {
             return None;
         }
         let model = self.trained_model().await;

@@ -1,8 +1,8 @@
 //! Looks up the domains of a message's links and senders in the DNS lists of the setting `uribl`.
 
-use super::SpamFilter;
 use super::sender::Sender;
 use crate::limits::spam::evidence::SENDER_DOMAINS_MAX;
+use crate::spam::Judge;
 use futures::future::join_all;
 use mail_core::dns::Resolver;
 use mail_core::dns::domain_list::DomainList;
@@ -30,7 +30,7 @@ impl DomainLists {
     }
 }
 
-impl SpamFilter {
+impl Judge {
     /// The list in a zone, as messages use it; a new one if none has yet.
     pub fn domain_list(&self, zone: &str) -> Arc<DomainList> {
         let used = self.evidence.domain_lists.0.lock().get(zone).cloned();
@@ -44,10 +44,10 @@ impl SpamFilter {
 
     /// One reason for each list that has the domain of a link or a sender. Local domains are not looked up.
     pub async fn uribl_reasons(&self, dns: &dyn Resolver, excerpt: &Excerpt, sender: &Sender) -> Vec<Reason> {
-        let values = self.settings.current();
+        let values = self.node.settings.current();
         let lists = self.evidence.domain_lists.configured(&values.uribl);
         let is_local =
-            |host: &str| with_parents(host).any(|name| self.directory.is_local_domain(name).unwrap_or(false));
+            |host: &str| with_parents(host).any(|name| self.node.directory.is_local_domain(name).unwrap_or(false));
         let domains = if lists.is_empty() { Vec::new() } else { domains(excerpt, sender, is_local) };
         if domains.is_empty() {
             return Vec::new();

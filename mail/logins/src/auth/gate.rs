@@ -57,9 +57,9 @@ impl Gate {
 
     /// A session that is unknown in a minority is not "try again": its user needs the form for an emergency session.
     async fn owner(&self, session: &str) -> Result<Owner, GateError> {
-        match self.passwords.resume(session).await {
+        match self.passwords.accesses.resume(session).await {
             Ok((account, grant)) if !grant.is_bearer() => {
-                self.passwords.note_login(&grant);
+                self.passwords.last_logins.note(&grant);
                 Ok(Owner { account, session: grant.session().ok_or(GateError::Unauthenticated)? })
             }
             Err(AuthError::Unavailable) if !self.cluster.has_lost_quorum(GroupId::DIRECTORY) => {
@@ -71,13 +71,16 @@ impl Gate {
 
     fn emergency_owner(&self, cookie: &str) -> Option<Account> {
         let (id, ticket) = cookie.split_once('.')?;
-        let account = self.passwords.enabled(AccountId(id.parse().ok()?)).ok()?;
-        self.tickets(EMERGENCY).is_valid(ticket, &self.passwords.fingerprint(account.id).ok()?).then_some(account)
+        let account = self.passwords.accounts.enabled(AccountId(id.parse().ok()?)).ok()?;
+        self.tickets(EMERGENCY)
+            .is_valid(ticket, &self.passwords.second_factors.fingerprint(account.id).ok()?)
+            .then_some(account)
     }
 
     async fn identity(&self, account: &Account, assurance: Assurance) -> Result<Identity, GateError> {
         let caller = self.admin.identify(Credential::Session(&account.address)).await?.ok_or(GateError::NoRole)?;
-        let has_second_factor = self.passwords.second_factor(account.id).map_err(LoginError::from)?.is_some();
+        let has_second_factor =
+            self.passwords.second_factors.second_factor(account.id).map_err(LoginError::from)?.is_some();
         Ok(Identity { caller, has_second_factor, assurance })
     }
 
@@ -86,7 +89,7 @@ impl Gate {
         match proof {
             Proof::Code(code) => Ok(self.passwords.confirm_by_code(client, account, &code).await?),
             Proof::Password(ticket) if self.passwords.is_sign_on_ticket(owner, &ticket) => {
-                self.passwords.second_factor(account.id)?.map_or(Ok(()), |_| Err(LoginError::CodeNeeded))
+                self.passwords.second_factors.second_factor(account.id)?.map_or(Ok(()), |_| Err(LoginError::CodeNeeded))
             }
             Proof::Password(password) => {
                 let password = typed_password(&password).map_err(|_| LoginError::Wrong)?;
@@ -166,7 +169,7 @@ impl AdminGate for Gate {
             let account = checked.map_err(LoginError::from)?;
             self.identity(&account, Assurance::Emergency).await?;
             tracing::warn!(account = account.address, address = %peer, "read-only console login while writes are blocked");
-            let fingerprint = self.passwords.fingerprint(account.id).map_err(LoginError::from)?;
+            let fingerprint = self.passwords.second_factors.fingerprint(account.id).map_err(LoginError::from)?;
             Ok(format!("{}.{}", account.id.0, self.tickets(EMERGENCY).issue(&fingerprint, EMERGENCY_SESSION_MS)))
         }
         .boxed()

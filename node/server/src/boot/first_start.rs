@@ -13,7 +13,8 @@ use mail_core::ids;
 use mail_core::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail_core::replication::propose::propose_until;
 use mail_core::settings::founding_defaults;
-use mail_logins::auth::passwords::{Passwords, generated};
+use mail_logins::auth::passwords::Hashes;
+use mail_logins::auth::passwords::generated;
 use mail_operations::admin::Admin;
 use mail_operations::admin::setup::begin_first_run;
 use model::directory::registry;
@@ -141,7 +142,7 @@ pub async fn fake_salt_key(cluster: &Cluster, clock: &dyn Clock, directory: &Dir
 async fn add_administrator(services: &Services, address: String) -> Result<String, String> {
     let password = generated::password();
     let (secret, shard) = (password.clone(), GroupId(1));
-    let derived = tokio::task::spawn_blocking(move || Passwords::derive(&secret)).await;
+    let derived = tokio::task::spawn_blocking(move || Hashes::derive(&secret)).await;
     let credentials = derived.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: true };
     let account = match change(services, add.clone()).await? {

@@ -347,7 +347,7 @@ async fn serve(
 ) -> Result<Running, BootError> {
     let Bound { mut sockets, stage, last } = bound;
     // First, because mail that arrives before the model is trained is judged without it.
-    services.spam.start_following(&services.runner);
+    services.spam.samples.start_following(&services.runner);
     certificates::share_self_signed(services, files).await;
     sockets.listen_optional(&services.config);
     let permits = permits_for_this_system();
@@ -473,7 +473,7 @@ async fn stop(node: Node) -> Result<(), BootError> {
     if tokio::time::timeout(STOP_TIMEOUT, tasks.wait()).await.is_err() {
         tracing::warn!(tasks = tasks.len(), "background tasks did not stop in time, aborting them");
     }
-    services.spam.drain_backlog().await;
+    services.spam.learner.drain_backlog().await;
     history::finish(&services, &running.admin).await;
     services.cluster.shutdown().await;
     running.last.cancel();

@@ -46,7 +46,7 @@ pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> 
     let search = SearchIndex::start(services).map_err(not_started)?;
     let imap = Arc::new(imap(services, jmap_session(config, sockets), pieces.clone(), search.clone()).await?);
     let mailboxes = imap.mailboxes.clone();
-    let (directory, contacts) = (services.directory.clone(), services.spam.contacts());
+    let (directory, contacts) = (services.directory.clone(), services.spam.judge.contacts());
     let calendars = Calendars::new(mailboxes.clone(), directory, config.hostname.clone(), contacts);
     let delivery = Delivery::new(
         services.cluster.clone(),
@@ -56,7 +56,7 @@ pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> 
     )
     .filtered_by(
         Filters::new(services.directory.clone(), config.hostname.clone())
-            .with_contacts(services.spam.contacts())
+            .with_contacts(services.spam.judge.contacts())
             .with_redirects_max(services.settings.live(|values| values.sieve_redirects)),
     )
     .judged_by(services.spam.clone())
@@ -184,7 +184,7 @@ async fn imap(
         .with_redirects_max(services.settings.live(|values| values.sieve_redirects))
         .with_mask_limit(services.settings.live(|values| values.masked_addresses.clone()))
         .searched_by(services.config.search_index.then(|| Arc::new(search) as Arc<dyn FullText>))
-        .observed_by(Arc::new(services.spam.clone()))
+        .observed_by(Arc::new(services.spam.learner.clone()))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
     Ok(Imap {
         hostname: services.config.hostname.as_str().into(),

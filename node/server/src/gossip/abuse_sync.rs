@@ -34,7 +34,7 @@ async fn tell(services: &Services) {
     if let Some(notice) = services.sending.take_news() {
         broadcast::tell(services, notice).await;
     }
-    if let Some(notice) = services.spam.tallies().take_news() {
+    if let Some(notice) = services.spam.holds.tallies().take_news() {
         broadcast::tell(services, notice).await;
     }
     if let Some(news) = services.passwords.logins().take_news() {

@@ -20,7 +20,7 @@ pub fn hear(services: &Services, policies: Policies) {
     let logins = services.passwords.logins().clone();
     let (sending, backup) = (services.sending.clone(), services.backup.clone());
     let (greylist, clock) = (services.greylist.clone(), Arc::clone(&services.clock));
-    let tallies = services.spam.tallies().clone();
+    let tallies = services.spam.holds.tallies().clone();
     services.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
         let heard = match Broadcast::of(notice) {
             Some(Broadcast::Logins) => decode_as(Broadcast::Logins.tag(), notice).map(|news: News| logins.hear(&news)),

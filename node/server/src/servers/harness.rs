@@ -11,6 +11,7 @@ use mail_core::accounts::{Account, Proposer};
 use mail_core::body::Pieces;
 use mail_core::directory::{Directory, DirectorySource};
 use mail_core::ids::SessionId;
+use mail_logins::auth::passwords::Hashes;
 use mail_logins::auth::passwords::Passwords;
 use mail_mailbox::Mailboxes;
 use model::directory::DirectoryCommand;
@@ -86,7 +87,7 @@ fn directory() -> (Directory, Account, AccountId) {
 
 /// The commands that make the accounts, the user's last.
 fn accounts(shard: GroupId) -> [DirectoryCommand; 4] {
-    let credentials = Passwords::derive(PASSWORD).unwrap();
+    let credentials = Hashes::derive(PASSWORD).unwrap();
     let add = |address: &str, shard| {
         let (address, credentials) = (address.to_owned(), credentials.clone());
         DirectoryCommand::AddAccount { admin: address == USER, address, shard, credentials }

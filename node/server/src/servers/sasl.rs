@@ -73,8 +73,8 @@ impl Login {
         }
         let grant = self.grant.take().ok_or(AuthError::BadCredentials)?;
         self.context.permit.end_with(self.passwords.watch(&grant));
-        self.passwords.note_login(&grant);
-        self.passwords.opened_by(&grant)
+        self.passwords.last_logins.note(&grant);
+        self.passwords.accounts.opened_by(&grant)
     }
 
     async fn scram_keys(&mut self, username: &str) -> ScramVerdict {

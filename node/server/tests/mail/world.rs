@@ -15,7 +15,7 @@ use mail_flow::recipients::Resolved;
 use mail_flow::reports::Counts;
 use mail_flow::reports::Reporter;
 use mail_flow::scripts::Filters;
-use mail_logins::auth::passwords::Passwords;
+use mail_logins::auth::passwords::Hashes;
 use model::directory::DirectoryCommand;
 use model::directory::view::Target;
 use model::mailbox::{MailboxCommand, Rules, view};
@@ -503,7 +503,7 @@ fn foreign(dns: Dns, authorities: Arc<RootCertStore>) -> Foreign {
 pub async fn add(cluster: &Cluster, (address, shard): (&str, u32)) -> (AccountId, GroupId) {
     let domain = DirectoryCommand::AddDomain { name: "example.org".into() };
     propose(cluster, GroupId::DIRECTORY, Command::Directory(domain)).await;
-    let credentials = Passwords::derive(PASSWORD).unwrap();
+    let credentials = Hashes::derive(PASSWORD).unwrap();
     let shard = GroupId(shard);
     let account = DirectoryCommand::AddAccount { address: address.into(), shard, credentials, admin: address == ANN.0 };
     match propose(cluster, GroupId::DIRECTORY, Command::Directory(account)).await {

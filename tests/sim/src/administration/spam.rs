@@ -43,19 +43,21 @@ async fn change(world: &World, random: &mut Random, account: Option<AccountId>) 
     let samples: Vec<Sample> = (0..4).map(|_| sample(account, random.below(MESSAGES), random.chance(50))).collect();
     // The leader's job then meets faults, and the removal of the account.
     if let Some(account) = account.filter(|_| random.chance(20)) {
-        on(world, world.any_machine(), |node| async move { node.spam.request_learning(account).await.is_ok() }).await;
+        on(world, world.any_machine(), |node| async move { node.spam.learner.request_learning(account).await.is_ok() })
+            .await;
     }
     if random.chance(75) {
         learn(world, samples).await;
     } else {
         let messages = samples.iter().map(|sample| sample.message).collect();
-        on(world, world.any_machine(), |node| async move { node.spam.forget(account, messages).await }).await;
+        on(world, world.any_machine(), |node| async move { node.spam.samples.forget(account, messages).await }).await;
     }
 }
 
 async fn learn(world: &World, mut samples: Vec<Sample>) -> bool {
     samples.sort_by_key(|sample| sample.label);
-    on(world, world.any_machine(), |node| async move { node.spam.learn(samples).await.is_ok() }).await == Some(true)
+    on(world, world.any_machine(), |node| async move { node.spam.samples.learn(samples).await.is_ok() }).await
+        == Some(true)
 }
 
 fn sample(account: Option<AccountId>, number: u64, is_spam: bool) -> Sample {

@@ -63,7 +63,8 @@ async fn is_held_everywhere(world: &World, account: AccountId) -> bool {
     let mut answers = Vec::new();
     for machine in world.full_machines() {
         let is_held = on(world, machine, move |node| async move {
-            node.spam.is_on() && node.spam.held_accounts().is_ok_and(|all| all.iter().any(|it| it.account == account))
+            node.spam.is_on()
+                && node.spam.holds.held_accounts().is_ok_and(|all| all.iter().any(|it| it.account == account))
         });
         answers.extend(is_held.await);
     }
@@ -92,7 +93,7 @@ async fn release(world: &World) {
 
 async fn release_account(world: &World, account: AccountId) {
     let released =
-        on(world, world.any_machine(), |node| async move { node.spam.release(account, HeldMail::Send).await });
+        on(world, world.any_machine(), |node| async move { node.spam.holds.release(account, HeldMail::Send).await });
     if matches!(released.await, Some(Ok(Some(1..)))) {
         world.happened("held mail released");
     }

@@ -36,7 +36,7 @@ async fn converge(node: Arc<Node>) -> Result<(), ReadError> {
 
 fn compare(node: &Node) -> Result<(), ReadError> {
     let summary = |model: Model| (model.samples(spam::Label::Ham), model.samples(spam::Label::Spam), model.digest());
-    let (actual, expected) = (summary(node.spam.model()), summary(node.directory.with_rows(train)?));
+    let (actual, expected) = (summary(node.spam.samples.model()), summary(node.directory.with_rows(train)?));
     if actual == expected { Ok(()) } else { Err(ReadError(format!("the model is {actual:?}, not {expected:?}"))) }
 }
 

@@ -110,7 +110,7 @@ pub fn start(
     let connector = Arc::new(administration.login_source.clone());
     let sources = Sources::new(cluster.clone(), directory.clone(), true_clock(), Arc::default(), connector);
     let spam = idle_spam_filter(&cluster, &directory);
-    spam.start_following(runner);
+    spam.samples.start_following(runner);
     let jobs = Jobs {
         proposer: mailboxes.proposer().clone(),
         spam: spam.clone(),

@@ -186,7 +186,7 @@ impl World {
                 }
                 let directory = || Directory::new(LocalDirectory(cluster.clone()));
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
-                let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
+                let tallies = spam.as_ref().map(|spam| spam.holds.tallies().clone()).unwrap_or_default();
                 let stop = CancellationToken::new();
                 let runner = mail_core::runner::on_node(&cluster, stop.clone());
                 // The queue needs them for invitations. Seeds without DAV start them later, which keeps their traces.

@@ -31,10 +31,10 @@ impl Identities for Passwords {
     }
 
     fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
-        self.account_by_address(address)
+        self.accounts.account_by_address(address)
     }
 
     fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError> {
-        self.account_by_id(account)
+        self.accounts.account_by_id(account)
     }
 }

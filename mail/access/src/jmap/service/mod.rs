@@ -155,12 +155,12 @@ impl MailService for JmapService {
                     let client = Client { mechanism: Mechanism::OauthBearer, ..self.client("jmap", peer) };
                     self.backend.passwords.by_bearer(&client, token).await?
                 }
-                TokenIn::Cookie => self.backend.passwords.resume(token).await?,
+                TokenIn::Cookie => self.backend.passwords.accesses.resume(token).await?,
             };
             if place == TokenIn::Cookie && grant.is_bearer() {
                 return Err(LoginError::Wrong);
             }
-            self.backend.passwords.note_login(&grant);
+            self.backend.passwords.last_logins.note(&grant);
             Ok(self.mail_of(owner, grant))
         }
         .boxed()
@@ -168,10 +168,10 @@ impl MailService for JmapService {
 
     fn close<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<(), LoginError>> {
         async move {
-            match self.backend.passwords.resume(token).await {
+            match self.backend.passwords.accesses.resume(token).await {
                 Ok((owner, grant)) => {
                     let session = grant.session().ok_or(LoginError::Wrong)?;
-                    self.backend.passwords.end_session(owner.id, session).await.map_err(LoginError::from)
+                    self.backend.passwords.accesses.end_session(owner.id, session).await.map_err(LoginError::from)
                 }
                 Err(AuthError::Unavailable) => Err(LoginError::Unavailable),
                 Err(_) => Ok(()),
@@ -190,7 +190,7 @@ impl MailService for JmapService {
             let password = typed_password(password).map_err(|_| LoginError::Wrong)?;
             let client = self.client("jmap", peer);
             let (owner, grant) = self.backend.passwords.identify(&client, name, &password).await?;
-            self.backend.passwords.note_login(&grant);
+            self.backend.passwords.last_logins.note(&grant);
             Ok(self.mail_of(owner, grant))
         }
         .boxed()

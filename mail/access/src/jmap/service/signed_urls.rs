@@ -24,7 +24,7 @@ impl JmapService {
         let Some((id, account)) = found else { return Ok(None) };
         let owner = match credential {
             Some(name) => self.backend.passwords.by_credential_name(id, name).await,
-            None => self.backend.passwords.enabled(id),
+            None => self.backend.passwords.accounts.enabled(id),
         };
         let owner = match owner {
             Ok(owner) => owner,

@@ -46,7 +46,7 @@ const HOLD_TEXT: &str = "Your mail to addresses on other servers is being held. 
 /// Does nothing unless the account is newly held. After a failure, the account's next message tries again. The id
 /// of the notice follows from the hold, so the shard takes it once, whichever nodes send it (I7).
 pub async fn announce_hold(shards: &Shards, filter: &SpamFilter, account: AccountId) {
-    let Some((owner, since)) = filter.unannounced_hold(account) else { return };
+    let Some((owner, since)) = filter.holds.unannounced_hold(account) else { return };
     let (message, now) = (caused_by(MessageId::new(since, [0; 10]), account, "hold notice"), shards.clock.now());
     let text = header(&owner.address, "Your outgoing mail is on hold", (message, now)) + HOLD_TEXT;
     // An account that has only sent mail is not in its shard yet.
@@ -55,7 +55,7 @@ pub async fn announce_hold(shards: &Shards, filter: &SpamFilter, account: Accoun
         refused => refused,
     };
     match notified {
-        Ok(()) => filter.note_announced(account, since),
+        Ok(()) => filter.holds.note_announced(account, since),
         Err(reply) => tracing::warn!(account = owner.address, %reply, "failed to notify the owner of a hold"),
     }
 }

@@ -156,20 +156,20 @@ async fn judge(filter: &SpamFilter, arrival: &Arrival, top: &Top, targets: &mut 
     }
     let content = content(filter, arrival).await;
     let assessment = Assessment { id: arrival.id, content, reasons: recorded.shared_reasons() };
-    let asked: Vec<_> = targets.iter().map(|target| filter.verdict(&assessment, Some(target.account))).collect();
+    let asked: Vec<_> = targets.iter().map(|target| filter.judge.verdict(&assessment, Some(target.account))).collect();
     let verdicts = stream::iter(asked).buffered(CONCURRENT_VERDICTS_MAX).collect::<Vec<_>>().boxed().await;
     targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
 }
 
 /// Reads the message, unless its session on this node has. `None` when it cannot be parsed.
 async fn content(filter: &SpamFilter, arrival: &Arrival) -> Option<Arc<Content>> {
-    if let Some(content) = filter.shared_content(arrival.id) {
+    if let Some(content) = filter.judge.shared_content(arrival.id) {
         return Some(content);
     }
-    let (id, parser, bodies, body) = (arrival.id, filter.clone(), filter.cluster.bodies(), arrival.body.clone());
+    let (id, parser, bodies, body) = (arrival.id, filter.clone(), filter.node.cluster.bodies(), arrival.body.clone());
     let read = blocking(move || {
         let source = MessageSource::of(&bodies, &body);
-        let parsed = parser.parse(id, &mut &source)?;
+        let parsed = parser.judge.parse(id, &mut &source)?;
         let header = head(&source, HEADER_SECTION_BYTES_MAX).unwrap_or_default();
         let sender = Sender::of_stored(&parsed.excerpt, &header);
         Some(Arc::new((parsed, sender)))

@@ -100,7 +100,7 @@ async fn review(
 
 impl Review {
     fn begin(wishes: Wishes, filter: SpamFilter, arrival: Arrival) -> io::Result<Review> {
-        let mut header = beginning(&filter.cluster.bodies(), &arrival.body)?;
+        let mut header = beginning(&filter.node.cluster.bodies(), &arrival.body)?;
         let header_bytes = fields(&header).map(|field| field.whole.len()).sum();
         header.truncate(header_bytes);
         header.extend_from_slice(b"\r\n");
@@ -111,7 +111,7 @@ impl Review {
 
     fn ways(&self, addresses: BTreeSet<String>) -> Ways {
         let follow = |address: String| {
-            let way = self.filter.way(&address, &self.excerpt.authors, &self.sender);
+            let way = self.filter.judge.way(&address, &self.excerpt.authors, &self.sender);
             Some((address, self.or_report(way.map(Some).map_err(io::Error::other))?))
         };
         addresses.into_iter().filter_map(follow).collect()
@@ -149,10 +149,10 @@ impl Review {
     /// all recipients of such an account (I21).
     fn wanted_on_the_way(&self, rows: &Rows<'_>, ways: &Ways, targets: &[LocalTarget]) -> BTreeMap<AccountId, Cause> {
         let (mut wanted, mut asked) = (BTreeMap::new(), BTreeMap::new());
-        let bodies = self.filter.cluster.bodies();
+        let bodies = self.filter.node.cluster.bodies();
         let source = MessageSource::of(&bodies, &self.arrival.body);
         for target in targets.iter().filter(|target| can_be_rescued(target)) {
-            if self.filter.is_allowed_in(target.recipient.domain(), &self.excerpt.authors, &self.sender) {
+            if self.filter.judge.is_allowed_in(target.recipient.domain(), &self.excerpt.authors, &self.sender) {
                 wanted.insert(target.account, Cause::Allowed);
                 continue;
             }
@@ -175,7 +175,7 @@ impl Review {
 
     /// The history is read again, because the shard may not have answered in time for the first verdict.
     fn rescue(&self, rows: &dyn Read, target: &LocalTarget) -> Option<Reason> {
-        let (bodies, arrival) = (self.filter.cluster.bodies(), self.arrival.at(target));
+        let (bodies, arrival) = (self.filter.node.cluster.bodies(), self.arrival.at(target));
         let source = MessageSource::of(&bodies, &arrival.body);
         self.wishes.wish(rows, target, self.doubtful(), (&mut &source, arrival.body.size))
     }
@@ -198,7 +198,7 @@ impl Review {
         if body.size.saturating_mul(copies.len() as u64) > DELIVERED_TO_COPIES_BYTES_MAX {
             return Ok(None);
         }
-        let bodies = self.filter.cluster.bodies();
+        let bodies = self.filter.node.cluster.bodies();
         let top = Top::of(&beginning(&bodies, body)?);
         let Some(Top { end, verdict: Some((_, length)), .. }) = top else { return Ok(None) };
         let copy = with_fields(&bodies, body, end as u64..(end + length) as u64, &key.1)?;
@@ -240,7 +240,8 @@ fn forwarders(filter: &SpamFilter, targets: &[LocalTarget]) -> BTreeSet<String> 
     for target in targets.iter().filter(|target| target.verdict.is_some() && target.other_recipient().is_some()) {
         by_recipient.entry(envelope_recipient(target)).or_default().insert(target.account);
     }
-    by_recipient.retain(|address, accounts| !filter.members(address).is_ok_and(|members| accounts.is_subset(&members)));
+    by_recipient
+        .retain(|address, accounts| !filter.judge.members(address).is_ok_and(|members| accounts.is_subset(&members)));
     by_recipient.into_keys().collect()
 }
 
@@ -278,7 +279,7 @@ impl Wishes {
                 Err(error) => Step::Score.report_failure(id, error),
             }
         }
-        let question = self.spam.as_ref()?.history_of(target.account, excerpt, sender);
+        let question = self.spam.as_ref()?.judge.history_of(target.account, excerpt, sender);
         let found = question.and_then(|question| question.map_or(Ok(None), |question| question.answer(rows)));
         found.inspect_err(|error| Step::Score.report_failure(id, error)).unwrap_or_default()
     }

@@ -163,20 +163,20 @@ impl Quotas<'_> {
     /// An operator who has switched the expiry of Junk off wants it kept, and so does an archive.
     async fn may_evict_junk(&self, account: AccountId) -> bool {
         let Some(filter) = self.spam else { return true };
-        if filter.settings.current().junk_retention.is_zero() {
+        if filter.node.settings.current().junk_retention.is_zero() {
             return false;
         }
-        if !filter.directory.routing().has_archive() {
+        if !filter.node.directory.routing().has_archive() {
             return true;
         }
 
-        let directory = filter.directory.clone();
+        let directory = filter.node.directory.clone();
         let archives = blocking(move || directory.archive_accounts()).await;
         matches!(archives, Ok(Ok(archives)) if !archives.contains(&account))
     }
 
     fn eviction_terms(&self, account: AccountId) -> Terms {
-        let notice = self.spam.map(|filter| Notice::for_account(&filter.context(), account)).unwrap_or_default();
+        let notice = self.spam.map(|filter| Notice::for_account(&filter.node.context(), account)).unwrap_or_default();
         Terms { notice, is_upgraded: self.shards.cluster.supports_stale(Feature::FolderRetention) }
     }
 

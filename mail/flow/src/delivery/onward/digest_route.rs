@@ -66,7 +66,7 @@ impl Forwarding<'_> {
         let Some(filter) = filter else { return false };
         let Ok(recorded) = filter.recorded_route(shard, account).await else { return true };
         let Some(recorded) = recorded else { return false };
-        let Ok(Some(row)) = filter.directory.account_by_id(account) else { return true };
+        let Ok(Some(row)) = filter.node.directory.account_by_id(account) else { return true };
         let owner = Account { id: account, shard, address: row.address };
         let Ok(route) = self.digest_route(&owner).await else { return true };
         route.map_or(DigestRoute::NOWHERE, |route| route.fingerprint()) != recorded

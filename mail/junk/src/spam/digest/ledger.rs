@@ -368,8 +368,8 @@ impl HeldLedger {
 
     /// Does nothing unless `message` is a list that has not got that far before.
     pub async fn record_receipt(filter: &SpamFilter, message: MessageId, receipt: Receipt) -> Outcome {
-        for (domain, mut ledger) in Self::read_all(&filter.cluster).await? {
-            if ledger.record(message, receipt, filter.clock.now()) {
+        for (domain, mut ledger) in Self::read_all(&filter.node.cluster).await? {
+            if ledger.record(message, receipt, filter.node.clock.now()) {
                 ledger.store(filter, &domain).await?;
             }
         }
@@ -387,7 +387,8 @@ impl HeldLedger {
 
         let swaps = vec![Swap::new(registry::HELD_SPAM_LISTED.of(domain), self.stored.clone(), new.clone())];
         let command = Command::Directory(DirectoryCommand::SwapSettings { swaps });
-        let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await?;
+        let reply =
+            filter.node.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.node.clock.now()), command).await?;
         if reply != Reply::Done {
             return Err(format!("a list of held spam was not recorded: {reply:?}").into());
         }

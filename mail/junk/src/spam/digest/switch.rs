@@ -77,23 +77,23 @@ impl Removals {
 impl SpamFilter {
     /// `None` while the site has switched digests off, or not all nodes serve their links.
     pub fn digest_removals(&self) -> Option<Removals> {
-        let settings = self.settings.current();
-        let is_on = settings.junk_digest && self.cluster.supports_stale(Feature::JunkDigest);
+        let settings = self.node.settings.current();
+        let is_on = settings.junk_digest && self.node.cluster.supports_stale(Feature::JunkDigest);
         let eviction_seconds = settings.junk_retention.as_secs();
         is_on.then(|| Removals { defaults: self.retention_defaults(), eviction_seconds })
     }
 
     /// Blocks.
     fn has_quota(&self, account: AccountId) -> Result<bool, ReadError> {
-        let Some(row) = self.directory.account_by_id(account)? else { return Ok(false) };
-        self.directory.with_rows(|rows| Ok(Quota::of(rows, account, &row.address)?.is_limited()))
+        let Some(row) = self.node.directory.account_by_id(account)? else { return Ok(false) };
+        self.node.directory.with_rows(|rows| Ok(Quota::of(rows, account, &row.address)?.is_limited()))
     }
 
     /// The fingerprint of the targets that mail was listed to; `None` if no digest would list it again.
     pub async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<Option<u64>, StoreError> {
         let Some(removals) = self.digest_removals() else { return Ok(None) };
         let filter = self.clone();
-        let read = read_group(&self.cluster, shard, move |from| {
+        let read = read_group(&self.node.cluster, shard, move |from| {
             let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
             let (ledger, _) = Ledger::read(from, account, &junk)?;
             Ok(ledger.has_listed().then_some(ledger.route))
@@ -119,7 +119,7 @@ impl SpamFilter {
     pub async fn digest_choice(&self, owner: &Account) -> Result<Option<bool>, StoreError> {
         let Some(removals) = self.digest_removals() else { return Ok(None) };
         let (filter, account) = (self.clone(), owner.id);
-        let read = read_group(&self.cluster, owner.shard, move |from| {
+        let read = read_group(&self.node.cluster, owner.shard, move |from| {
             // An account that has had no mail has no folders yet.
             let is_offered = removals.defaults.junk_seconds.is_some()
                 || removals.threatened(from, account, || filter.has_quota(account))?.is_some();

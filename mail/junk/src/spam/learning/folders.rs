@@ -11,7 +11,7 @@ use super::{Counts, Folders, LearnError};
 use crate::limits::spam::learning::{
     BATCH_MAX, BATCH_PAUSE, IMPORTED_PER_LABEL_MAX, UNASKED_HAM_MAX, UNASKED_SHARE_MAX, UNASKED_SHARE_MIN,
 };
-use crate::spam::SpamFilter;
+use crate::spam::Learner;
 use cluster::ProposeError;
 use cluster::runtime::{blocking, sleep};
 use mail_core::accounts::Account;
@@ -28,18 +28,18 @@ use model::{AccountId, BodyHash, Feature, Flags, FolderId, Read, ReadError};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-impl SpamFilter {
+impl Learner {
     /// Returns when this node's model has the samples. A second run learns only what has changed.
     ///
     /// # Errors
     /// `Off`, `Unavailable`.
     pub async fn learn_folders(&self, owner: &Account) -> Result<Counts, LearnError> {
-        if !self.is_on() {
+        if !self.node.is_on() {
             return Err(LearnError::Off);
         }
         let account = owner.id;
         let select = Select { account, spam_max: IMPORTED_PER_LABEL_MAX, ham_max: IMPORTED_PER_LABEL_MAX };
-        let listed = self.delegator().query(owner, select);
+        let listed = self.node.delegator().query(owner, select);
         let Selected { total, spam, ham, sent } = listed.await.map_err(|_| LearnError::Unavailable)?;
         let mut counts = Counts { older: total.saturating_sub((spam.len() + ham.len()) as u64), ..Counts::default() };
         counts.correspondents = self.learn_sent(account, &sent).await?;
@@ -52,11 +52,11 @@ impl SpamFilter {
         counts.folders = BTreeSet::from_iter(ham.iter().map(|(folder, _)| *folder)).len() as u64;
         // Interleaved, so that a run that is cut short leaves both kinds.
         while !spam.is_empty() || !ham.is_empty() {
-            counts.spam += self.learn(take_last(&mut spam)).await?;
-            counts.ham += self.learn(take_last(&mut ham)).await?;
+            counts.spam += self.samples.learn(take_last(&mut spam)).await?;
+            counts.ham += self.samples.learn(take_last(&mut ham)).await?;
         }
         counts.known = read - counts.spam - counts.ham;
-        self.caught_up().await?;
+        self.samples.caught_up().await?;
         Ok(counts)
     }
 
@@ -135,26 +135,26 @@ pub(super) fn take_last(samples: &mut Vec<(FolderId, Sample)>) -> Vec<Sample> {
     samples.drain(samples.len().saturating_sub(BATCH_MAX)..).rev().map(|(_, sample)| sample).collect()
 }
 
-impl SpamFilter {
+impl Learner {
     /// Asks the directory's leader to learn from an account. Does nothing until all nodes can.
     ///
     /// # Errors
     /// When the directory accepts no writes.
     pub async fn request_learning(&self, account: AccountId) -> Result<(), ProposeError> {
-        if !supports(&self.cluster, Feature::ExistingMail).await? {
+        if !supports(&self.node.cluster, Feature::ExistingMail).await? {
             return Ok(());
         }
         // The time only tells this request from an earlier one that the leader is working on.
-        let now = self.clock.now();
+        let now = self.node.clock.now();
         let (name, value) = (registry::SPAM_UNLEARNED.of(account), Some(SettingValue(now.to_string())));
         let command = DirectoryCommand::SetSetting { name, value };
         let operation = ids::operation(now);
-        propose_in_directory(&self.cluster, operation, command).await.map(drop)
+        propose_in_directory(&self.node.cluster, operation, command).await.map(drop)
     }
 
     /// Takes good mail only if it arrived before `arrived_before`, in UTC seconds. A removed account is no error.
     pub async fn learn_unasked(&self, account: AccountId, arrived_before: i64) -> Result<(), LearnError> {
-        let directory = self.directory.clone();
+        let directory = self.node.directory.clone();
         let read = blocking(move || {
             directory.with_rows(|rows| {
                 let Some(row) = view::account(rows, account)? else { return Ok(None) };
@@ -163,7 +163,7 @@ impl SpamFilter {
         });
         let Some((shard, budget)) = read.await?.map_err(|_| LearnError::Unavailable)? else { return Ok(()) };
         let listed =
-            self.delegator().query(Target { shard, account }, Select { account, spam_max: 0, ham_max: budget });
+            self.node.delegator().query(Target { shard, account }, Select { account, spam_max: 0, ham_max: budget });
         let Selected { ham: mut good, sent, .. } = listed.await.map_err(|_| LearnError::Unavailable)?;
         let correspondents = self.learn_sent(account, &sent).await?;
         // Nobody has vouched for this inbox, and its unread mail may be spam.
@@ -173,9 +173,9 @@ impl SpamFilter {
         while !samples.is_empty() {
             let mut batch = take_last(&mut samples);
             batch.retain(|it| {
-                matches!(self.directory.with_rows(|rows| learned(rows, it.account, it.message)), Ok(None))
+                matches!(self.node.directory.with_rows(|rows| learned(rows, it.account, it.message)), Ok(None))
             });
-            ham += self.learn(batch).await?;
+            ham += self.samples.learn(batch).await?;
             sleep(BATCH_PAUSE).await;
         }
         if ham + correspondents > 0 {

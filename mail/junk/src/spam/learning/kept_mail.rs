@@ -2,7 +2,7 @@
 //! continues where the last one ended, so a sample that was forgotten does not come back.
 
 use crate::limits::spam::learning::{KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MAX, KEPT_SCAN_MAX, KEPT_WINDOW_MAX};
-use crate::spam::SpamFilter;
+use crate::spam::Learner;
 use crate::spam::learning::{Candidate, Folders, newest};
 use mail_core::runner::Outcome;
 use mail_mailbox::read_group;
@@ -16,22 +16,25 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Searches if `due_at` has come, and sets it to the next search.
-pub async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut UnixMillis) -> Outcome {
-    let Some(now) = filter.clock.trusted_now().filter(|now| *due_at <= *now && filter.is_on()) else { return Ok(()) };
+pub async fn round(learner: &Learner, shard: GroupId, due_at: &mut UnixMillis) -> Outcome {
+    let Some(now) = learner.node.clock.trusted_now().filter(|now| *due_at <= *now && learner.node.is_on()) else {
+        return Ok(());
+    };
     let [after, interval, window] = [KEPT_AFTER, KEPT_INTERVAL, KEPT_WINDOW_MAX].map(|time| time.as_millis() as u64);
     let name = registry::KEPT_UNTIL.of(shard);
-    let (previous, end) = (filter.context().stored_time(&name)?, now.saturating_sub(after));
+    let (previous, end) = (learner.node.context().stored_time(&name)?, now.saturating_sub(after));
     let start = previous.unwrap_or(0).max(end.saturating_sub(window));
     if end < start + interval {
         *due_at = start + interval + after;
         return Ok(());
     }
-    let picked = read_group(&filter.cluster, shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
+    let picked =
+        read_group(&learner.node.cluster, shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
     if !picked.is_empty() {
-        filter.context().swap_time(&name, previous, Some(end)).await?;
+        learner.node.context().swap_time(&name, previous, Some(end)).await?;
     }
     for (account, observation) in picked {
-        filter.observe(account, vec![observation]);
+        learner.observe(account, vec![observation]);
     }
     *due_at = now + interval;
     Ok(())

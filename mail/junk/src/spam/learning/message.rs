@@ -1,13 +1,13 @@
-//! Learns or forgets one message that an operator gives. After a batch, await [`SpamFilter::caught_up`].
+//! Learns or forgets one message that an operator gives. After a batch, await [`crate::spam::Samples::caught_up`].
 
 use super::{Counts, LearnError};
-use crate::spam::{SpamFilter, message_key, sample};
+use crate::spam::{Learner, message_key, sample};
 use cluster::runtime::blocking;
 use model::AccountId;
 use model::directory::spam::{Label, Origin};
 use spam::Excerpt;
 
-impl SpamFilter {
+impl Learner {
     /// Learns a message for an account, or for the cluster. A file's sender never counts as authenticated.
     ///
     /// # Errors
@@ -18,12 +18,12 @@ impl SpamFilter {
         message: Vec<u8>,
         label: Label,
     ) -> Result<Counts, LearnError> {
-        if !self.is_on() {
+        if !self.node.is_on() {
             return Err(LearnError::Off);
         }
         let read = move || parse(&message).map(|excerpt| sample(&excerpt, account, label, Origin::Operator, None));
         let sample = blocking(read).await??;
-        let stored = self.learn(vec![sample]).await?;
+        let stored = self.samples.learn(vec![sample]).await?;
         Ok(match label {
             _ if stored == 0 => Counts { known: 1, ..Counts::default() },
             Label::Spam => Counts { spam: 1, ..Counts::default() },
@@ -37,7 +37,7 @@ impl SpamFilter {
     /// `NotAMessage`, `Unavailable`.
     pub async fn forget_message(&self, account: Option<AccountId>, message: Vec<u8>) -> Result<bool, LearnError> {
         let key = blocking(move || parse(&message).map(|excerpt| message_key(&excerpt))).await??;
-        let removed = self.forget(account, vec![key]).await?;
+        let removed = self.samples.forget(account, vec![key]).await?;
         Ok(removed > 0)
     }
 }

@@ -17,17 +17,27 @@ pub use purpose::Folders;
 pub use selection::Candidate;
 pub use stored::newest;
 
-use crate::spam::SpamFilter;
+use crate::spam::FilterNode;
+use crate::spam::Samples;
 use cluster::ProposeError;
 use cluster::runtime::JoinError;
 use mail_core::delegation::Kinds;
 use std::ops::AddAssign;
+use std::sync::Arc;
 
-pub(super) fn add_kinds(kinds: &mut Kinds, filter: &SpamFilter) {
+/// Turns mail into samples. Clones share its backlog.
+#[derive(Clone)]
+pub struct Learner {
+    pub(super) node: Arc<FilterNode>,
+    pub(super) samples: Samples,
+    pub(super) backlog: Backlog,
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds, learner: &Learner) {
     kinds.query::<folders::Select>();
     kinds.query::<worker::Reversals>();
-    kinds.call::<stored::ReadStored>(filter);
-    kinds.call::<sent::ReadRecipients>(filter);
+    kinds.call::<stored::ReadStored>(learner);
+    kinds.call::<sent::ReadRecipients>(learner);
 }
 
 /// What became of the messages that an operator named. Each is counted once, in the fields up to `unreadable`.

@@ -5,7 +5,7 @@ use crate::limits::spam::learning::{
     BATCH_MAX, HEAD_BYTES_MAX, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_RECIPIENTS_MAX,
 };
 use crate::spam::sender::normalised;
-use crate::spam::{SpamFilter, address_hash};
+use crate::spam::{Learner, address_hash};
 use cluster::runtime::blocking;
 use mail_core::automatic::is_automatic;
 use mail_core::body::beginning;
@@ -51,17 +51,17 @@ pub(super) struct ReadRecipients {
 
 impl Call for ReadRecipients {
     const KIND: &'static str = "spam.recipients";
-    type Context = SpamFilter;
+    type Context = Learner;
     type Answer = Vec<AddressHash>;
 
-    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
+    async fn run(self, learner: Learner) -> Result<Self::Answer, StoreError> {
         let ReadRecipients { account, bodies } = self;
-        let read = move || Vec::from_iter(bodies.into_iter().flat_map(|body| filter.read_recipients(account, body)));
+        let read = move || Vec::from_iter(bodies.into_iter().flat_map(|body| learner.read_recipients(account, body)));
         on_blocking_thread(move || Ok(read())).await
     }
 }
 
-impl SpamFilter {
+impl Learner {
     /// Takes messages with the newest first. Returns how many correspondents are new.
     pub(super) async fn learn_sent(&self, account: AccountId, sent: &[(BodyHash, u64)]) -> Result<u64, LearnError> {
         let mut latest = Latest::default();
@@ -69,16 +69,16 @@ impl SpamFilter {
             let read = self.near_mail_of(account, ReadRecipients { account, bodies: batch.to_vec() }).await?;
             read.into_iter().for_each(|address| latest.add(address));
         }
-        let directory = self.directory.clone();
+        let directory = self.node.directory.clone();
         let changes = blocking(move || directory.with_rows(|rows| latest.changes(rows, account))).await?;
         let (new, addresses) = changes.map_err(|_| LearnError::Unavailable)?;
-        self.add_correspondents(account, addresses).await?;
+        self.samples.add_correspondents(account, addresses).await?;
         Ok(new)
     }
 
     /// Blocks.
     fn read_recipients(&self, account: AccountId, (hash, size): (BodyHash, u64)) -> Vec<AddressHash> {
-        match self.cluster.bodies().open_whole(&hash, size).and_then(|body| beginning(&body, HEAD_BYTES_MAX)) {
+        match self.node.cluster.bodies().open_whole(&hash, size).and_then(|body| beginning(&body, HEAD_BYTES_MAX)) {
             Ok(head) => {
                 let found = recipients(&head, |address| self.leads_only_to(address, account));
                 found.iter().map(|address| address_hash(address)).collect()

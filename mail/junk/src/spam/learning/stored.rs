@@ -3,7 +3,7 @@
 use super::LearnError;
 use crate::limits::spam::learning::HEAD_BYTES_MAX;
 use crate::spam::sender::Sender;
-use crate::spam::{SpamFilter, sample};
+use crate::spam::{Learner, sample};
 use mail_core::body::beginning;
 use mail_core::delegation::{self, Call};
 use mail_core::dkim::Source;
@@ -52,29 +52,29 @@ pub(super) struct ReadStored {
 
 impl Call for ReadStored {
     const KIND: &'static str = "spam.samples";
-    type Context = SpamFilter;
+    type Context = Learner;
     type Answer = Vec<Option<Stored>>;
 
-    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
+    async fn run(self, learner: Learner) -> Result<Self::Answer, StoreError> {
         let ReadStored { account, messages } = self;
         on_blocking_thread(move || {
             let read =
-                messages.into_iter().map(|(body, label, origin)| filter.read_stored(account, body, label, origin));
+                messages.into_iter().map(|(body, label, origin)| learner.read_stored(account, body, label, origin));
             Ok(Vec::from_iter(read))
         })
         .await
     }
 }
 
-impl SpamFilter {
+impl Learner {
     /// Runs `call` on a node that has the bodies of an account.
-    pub(super) async fn near_mail_of<C: Call<Context = SpamFilter>>(
+    pub(super) async fn near_mail_of<C: Call<Context = Learner>>(
         &self,
         account: AccountId,
         call: C,
     ) -> Result<C::Answer, LearnError> {
-        let answer = match self.directory.account_by_id(account).ok().flatten().map(|row| row.shard) {
-            Some(shard) => self.delegator().call(delegation::Target { shard, account }, call, self).await,
+        let answer = match self.node.directory.account_by_id(account).ok().flatten().map(|row| row.shard) {
+            Some(shard) => self.node.delegator().call(delegation::Target { shard, account }, call, self).await,
             None => call.run(self.clone()).await,
         };
         answer.map_err(|_| LearnError::Unavailable)
@@ -89,7 +89,7 @@ impl SpamFilter {
         origin: Origin,
     ) -> Option<Stored> {
         let read = || -> io::Result<Stored> {
-            let body = self.cluster.bodies().open_whole(&hash, size)?;
+            let body = self.node.cluster.bodies().open_whole(&hash, size)?;
             let head = beginning(&body, HEAD_BYTES_MAX)?;
             let excerpt = Excerpt::read(&mut Source(&body))?;
             let sender = Sender::of_stored(&excerpt, &head);
@@ -110,7 +110,7 @@ impl SpamFilter {
     }
 
     pub(super) fn leads_only_to(&self, address: &str, owner: AccountId) -> bool {
-        let Ok(Ok(targets)) = self.directory.with_rows(|rows| resolve(rows, address)) else { return false };
+        let Ok(Ok(targets)) = self.node.directory.with_rows(|rows| resolve(rows, address)) else { return false };
         matches!(targets.as_slice(), [Target::Account { account, .. }] if *account == owner)
     }
 }

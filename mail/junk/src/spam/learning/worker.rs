@@ -3,7 +3,7 @@
 use super::backlog::Batch;
 use super::stored::{ReadStored, Stored};
 use crate::limits::spam::learning::{BACKLOG_DRAIN_TIMEOUT, BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
-use crate::spam::SpamFilter;
+use crate::spam::Learner;
 use cluster::runtime::{blocking, sleep, timeout};
 use mail_core::delegation::{Query, Target};
 use mail_core::runner::JobHandle;
@@ -29,21 +29,21 @@ impl Query for Reversals {
     }
 }
 
-impl Observer for SpamFilter {
+impl Observer for Learner {
     fn is_observing(&self) -> bool {
-        self.is_on()
+        self.node.is_on()
     }
 
     fn observe(&self, account: AccountId, observations: Vec<Observation>) {
-        self.learning.push(account, observations);
+        self.backlog.push(account, observations);
     }
 
     fn imported(&self, account: AccountId) {
-        self.learning.push_filled(account);
+        self.backlog.push_filled(account);
     }
 }
 
-impl SpamFilter {
+impl Learner {
     /// Never ends.
     pub async fn learn_from_backlog(self, job: JobHandle) {
         loop {
@@ -51,7 +51,7 @@ impl SpamFilter {
                 job.report(Ok(()));
                 sleep(BATCH_PAUSE).await;
             } else {
-                self.learning.added().await;
+                self.backlog.added().await;
             }
         }
     }
@@ -66,17 +66,17 @@ impl SpamFilter {
 
     /// Returns whether there was one.
     async fn learn_next_batch(&self) -> bool {
-        let Some(Batch { observed, trapped, filled, dropped }) = self.learning.current() else {
+        let Some(Batch { observed, trapped, filled, dropped }) = self.backlog.current() else {
             return false;
         };
         if dropped > 0 {
             tracing::warn!(messages = dropped, "the spam filter's backlog is full, not learning from some mail");
         }
         self.learn_with_retries(&trapped).await;
-        if let Some((account, observations)) = observed.filter(|_| self.is_on()) {
+        if let Some((account, observations)) = observed.filter(|_| self.node.is_on()) {
             self.record_uploaded_sent(account, &observations).await;
             if observations.iter().any(|observation| observation.signal.only_reverses()) {
-                self.directory.catch_up().await;
+                self.node.directory.catch_up().await;
             }
             let messages = self.samples_of(account, observations.clone()).await;
             if !messages.is_empty() {
@@ -89,7 +89,7 @@ impl SpamFilter {
                 tracing::warn!(%error, account = account.0, "imported mail is not learned; run `mailnode spam learn`");
             }
         }
-        self.learning.complete();
+        self.backlog.complete();
         true
     }
 
@@ -101,8 +101,8 @@ impl SpamFilter {
             let samples: Vec<_> = run.iter().map(|message| message.sample.clone()).collect();
             let stored = self.learn_with_retries(&samples).await;
             match kind(&run[0]) {
-                (Label::Spam, true) => self.metrics.spam.corrected_to_spam.add(stored),
-                (Label::Ham, true) => self.metrics.spam.corrected_to_ham.add(stored),
+                (Label::Spam, true) => self.node.metrics.spam.corrected_to_spam.add(stored),
+                (Label::Ham, true) => self.node.metrics.spam.corrected_to_ham.add(stored),
                 (_, false) => {}
             }
         }
@@ -112,21 +112,22 @@ impl SpamFilter {
         let sent: Vec<_> =
             observations.iter().rev().filter(|it| it.signal == Signal::Sent).map(|it| (it.body, it.size)).collect();
         if !sent.is_empty() && self.learn_sent(account, &sent).await.is_err() {
-            self.learning.push_filled(account);
+            self.backlog.push_filled(account);
         }
     }
 
     /// Another node may have learned a later action first. The mailbox shows which came last.
     async fn queue_reversals(&self, account: AccountId, learned: Vec<Observation>) {
-        let Ok(Some(row)) = self.directory.account_by_id(account) else { return };
-        let reversals = self.delegator().query(Target { shard: row.shard, account }, Reversals { account, learned });
-        self.learning.push(account, reversals.await.unwrap_or_default());
+        let Ok(Some(row)) = self.node.directory.account_by_id(account) else { return };
+        let reversals =
+            self.node.delegator().query(Target { shard: row.shard, account }, Reversals { account, learned });
+        self.backlog.push(account, reversals.await.unwrap_or_default());
     }
 
     async fn samples_of(&self, account: AccountId, observations: Vec<Observation>) -> Vec<Stored> {
         if observations.iter().all(|observation| observation.signal.only_reverses()) {
-            let filter = self.clone();
-            if !blocking(move || filter.has_spam_samples(account)).await.unwrap_or_default() {
+            let learner = self.clone();
+            if !blocking(move || learner.has_spam_samples(account)).await.unwrap_or_default() {
                 return Vec::new();
             }
         }
@@ -146,8 +147,8 @@ impl SpamFilter {
             return Vec::new();
         }
         let stored = self.near_mail_of(account, ReadStored { account, messages }).await.unwrap_or_default();
-        let filter = self.clone();
-        blocking(move || filter.worth_learning(signals.into_iter().zip(stored))).await.unwrap_or_default()
+        let learner = self.clone();
+        blocking(move || learner.worth_learning(signals.into_iter().zip(stored))).await.unwrap_or_default()
     }
 
     /// Blocks.
@@ -167,19 +168,19 @@ impl SpamFilter {
     }
 
     fn has_spam_samples(&self, account: AccountId) -> bool {
-        let pools = self.directory.with_rows(pools).unwrap_or_default();
+        let pools = self.node.directory.with_rows(pools).unwrap_or_default();
         pools.iter().any(|pool| pool.account == Some(account) && pool.label == Label::Spam)
     }
 
     fn was_learned_as_spam(&self, sample: &Sample, pending: &[Stored]) -> bool {
-        let stored = self.directory.with_rows(|rows| learned(rows, sample.account, sample.message));
+        let stored = self.node.directory.with_rows(|rows| learned(rows, sample.account, sample.message));
         matches!(stored, Ok(Some(earlier)) if earlier.label == Label::Spam)
             || pending.iter().any(|it| it.sample.message == sample.message && it.sample.label == Label::Spam)
     }
 
     async fn learn_with_retries(&self, samples: &[Sample]) -> u64 {
         for attempt in 1..=STORE_ATTEMPTS {
-            match self.learn(samples.to_vec()).await {
+            match self.samples.learn(samples.to_vec()).await {
                 Ok(stored) => return stored,
                 Err(_) if attempt < STORE_ATTEMPTS => sleep(STORE_RETRY_WAIT).await,
                 Err(error) => tracing::warn!(%error, samples = samples.len(), "failed to store spam samples"),

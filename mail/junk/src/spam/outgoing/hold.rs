@@ -1,7 +1,7 @@
 //! The directory row of an account that is held or has been: JSON in a setting, changed by compare-and-swap.
 
 use crate::limits::spam::outgoing::PROPOSE_TIMEOUT;
-use crate::spam::SpamFilter;
+use crate::spam::Holds;
 use cluster::ProposeError;
 use mail_core::ids;
 use mail_core::replication::propose::propose_until;
@@ -84,17 +84,17 @@ impl HoldRow {
     }
 }
 
-impl SpamFilter {
+impl Holds {
     /// The held accounts in this node's copy of the directory, the longest held first.
     ///
     /// # Errors
     /// When the directory cannot be read.
     pub fn held_accounts(&self) -> Result<Vec<HeldAccount>, ReadError> {
         let mut held = Vec::new();
-        for (number, text) in self.directory.with_rows(|rows| registry::OUTGOING_HOLD.all(rows))? {
+        for (number, text) in self.node.directory.with_rows(|rows| registry::OUTGOING_HOLD.all(rows))? {
             if let Ok(account) = number.parse().map(AccountId)
                 && let Some(Hold { since, cause, count, total }) = HoldRow::parse(text)?.hold
-                && let Some(row) = self.directory.account_by_id(account)?
+                && let Some(row) = self.node.directory.account_by_id(account)?
             {
                 held.push(HeldAccount { account, address: row.address, since, cause, count, total });
             }
@@ -110,12 +110,13 @@ impl SpamFilter {
 
     /// Whether an account is certainly released, by the latest state of the directory.
     pub async fn is_released(&self, account: AccountId) -> bool {
-        self.directory.catch_up().await
+        self.node.directory.catch_up().await
             && self.hold_row(account).is_ok_and(|row| row.hold.is_none() && row.released_at > 0)
     }
 
     pub(super) fn hold_row(&self, account: AccountId) -> Result<HoldRow, ReadError> {
-        self.directory
+        self.node
+            .directory
             .setting(&registry::OUTGOING_HOLD.of(account))?
             .map_or_else(|| Ok(HoldRow::default()), HoldRow::parse)
     }
@@ -125,9 +126,9 @@ impl SpamFilter {
         let value = serde_json::json!(row).to_string();
         let swaps = vec![Swap::new(registry::OUTGOING_HOLD.of(account), row.stored, Some(value))];
         let command = Command::Directory(DirectoryCommand::SwapSettings { swaps });
-        let operation = ids::operation(self.clock.now());
-        let reply = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, PROPOSE_TIMEOUT).await?;
-        self.directory.catch_up().await;
+        let operation = ids::operation(self.node.clock.now());
+        let reply = propose_until(&self.node.cluster, GroupId::DIRECTORY, operation, command, PROPOSE_TIMEOUT).await?;
+        self.node.directory.catch_up().await;
         Ok(reply == Reply::Done)
     }
 }

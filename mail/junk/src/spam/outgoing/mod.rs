@@ -16,3 +16,15 @@ pub use hold::{Cause, HeldAccount};
 pub use refusals::{is_about_recipient, names_ip_address};
 pub use release::HeldMail;
 pub use tally::Tallies;
+
+use crate::spam::FilterNode;
+use crate::spam::Samples;
+use std::sync::Arc;
+
+/// See the module. Clones share the counts.
+#[derive(Clone)]
+pub struct Holds {
+    pub(super) node: Arc<FilterNode>,
+    pub(super) samples: Samples,
+    pub(super) counts: Tallies,
+}

@@ -1,7 +1,7 @@
 //! Ends a hold, and sends or discards the account's mail in the queues of all shards.
 
 use crate::limits::spam::outgoing::{PROPOSE_TIMEOUT, RELEASE_BATCH};
-use crate::spam::SpamFilter;
+use crate::spam::Holds;
 use cluster::runtime::blocking;
 use futures::future::join_all;
 use mail_api::admin::AdminError;
@@ -35,7 +35,7 @@ enum Selection {
     Outgoing,
 }
 
-impl SpamFilter {
+impl Holds {
     /// Returns how many messages were sent on or discarded; `None` when neither the account nor its mail is held.
     ///
     /// # Errors
@@ -48,7 +48,7 @@ impl SpamFilter {
                 // While the hold lasts, so that none of it is sent meanwhile.
                 count += self.change_queues(account, Selection::Outgoing, mail).await?;
             }
-            row.released_at = self.clock.now().max(row.released_at + 1);
+            row.released_at = self.node.clock.now().max(row.released_at + 1);
             if !self.store_hold_row(account, row).await.map_err(incomplete)? {
                 return Err(incomplete("the hold was changed concurrently"));
             }
@@ -59,10 +59,10 @@ impl SpamFilter {
 
     async fn change_queues(&self, account: AccountId, selection: Selection, mail: HeldMail) -> Result<u64, AdminError> {
         let mut count = 0;
-        for shard in self.cluster.shards().collect::<Vec<_>>() {
-            let rows = read_until(&self.cluster, shard, PROPOSE_TIMEOUT).await.map_err(incomplete)?;
-            let filter = self.clone();
-            let selected = blocking(move || filter.select_queued(&rows, account, selection)).await;
+        for shard in self.node.cluster.shards().collect::<Vec<_>>() {
+            let rows = read_until(&self.node.cluster, shard, PROPOSE_TIMEOUT).await.map_err(incomplete)?;
+            let holds = self.clone();
+            let selected = blocking(move || holds.select_queued(&rows, account, selection)).await;
             let selected = selected.map_err(incomplete)?.map_err(incomplete)?;
             for batch in selected.chunks(RELEASE_BATCH) {
                 for reply in join_all(batch.iter().map(|message| self.change_queued(shard, *message, mail))).await {
@@ -77,15 +77,15 @@ impl SpamFilter {
         let (command, removal) = match mail {
             HeldMail::Send => (QueueCommand::Retry { message }, None),
             HeldMail::Discard => {
-                let command = queue_removal(&self.cluster, message).await.map_err(incomplete)?;
-                (command, SubmissionResults::of_removal(&self.cluster, shard, message).await)
+                let command = queue_removal(&self.node.cluster, message).await.map_err(incomplete)?;
+                (command, SubmissionResults::of_removal(&self.node.cluster, shard, message).await)
             }
         };
-        let (operation, command) = (ids::operation(self.clock.now()), Command::Queue(command));
+        let (operation, command) = (ids::operation(self.node.clock.now()), Command::Queue(command));
         let reply =
-            propose_until(&self.cluster, shard, operation, command, PROPOSE_TIMEOUT).await.map_err(incomplete)?;
+            propose_until(&self.node.cluster, shard, operation, command, PROPOSE_TIMEOUT).await.map_err(incomplete)?;
         if let Some(removal) = removal.filter(|_| reply == Reply::Done) {
-            removal.store(&self.cluster, self.clock.now()).await;
+            removal.store(&self.node.cluster, self.node.clock.now()).await;
         }
         Ok(reply)
     }
@@ -116,8 +116,9 @@ impl SpamFilter {
     fn leads_only_outside(&self, row: &QueueRow) -> bool {
         let mut pending = row.recipients.iter().filter(|to| to.progress.is_pending());
         pending.all(|to| {
-            matches!(self.directory.resolve(&to.address), Ok(Resolution::Nowhere(NoTarget::NotLocal)))
-                || (to.progress.account().is_none() && matches!(self.directory.downstream(&to.address), Ok(Some(_))))
+            matches!(self.node.directory.resolve(&to.address), Ok(Resolution::Nowhere(NoTarget::NotLocal)))
+                || (to.progress.account().is_none()
+                    && matches!(self.node.directory.downstream(&to.address), Ok(Some(_))))
         })
     }
 }

@@ -4,7 +4,8 @@
 use super::hold::HoldRow;
 use super::tally::{Tallies, Tally};
 use crate::limits::spam::outgoing::MARGIN_TENTHS;
-use crate::spam::{SpamFilter, address_hash};
+use crate::spam::Holds;
+use crate::spam::address_hash;
 use cluster::BodyReader;
 use cluster::runtime::blocking;
 use mail_core::dkim::Source;
@@ -19,14 +20,14 @@ use std::sync::Arc;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-impl SpamFilter {
+impl Holds {
     /// The counts that nodes exchange.
     pub fn tallies(&self) -> &Tallies {
-        &self.outgoing
+        &self.counts
     }
 
     fn holds_outgoing(&self) -> bool {
-        self.is_on() && self.settings.current().spam_hold_outgoing
+        self.node.is_on() && self.node.settings.current().spam_hold_outgoing
     }
 
     /// Whether a message to other servers must be put on hold. Only its first attempt awaits `body`, and counts.
@@ -70,7 +71,8 @@ impl SpamFilter {
             if queued.attempts == 0 || queued.accepted_at > row.released_at {
                 let addresses =
                     bounced.iter().filter_map(|at| queued.recipients.get(*at)).map(|to| address_hash(&to.address));
-                let bounced = self.outgoing.count_new_bounces((account, row.released_at), addresses, self.clock.now());
+                let bounced =
+                    self.counts.count_new_bounces((account, row.released_at), addresses, self.node.clock.now());
                 self.count_outgoing(account, &row, Tally::of_results(relayed, bounced)).await;
             }
             self.hold_if_due(account).await
@@ -82,7 +84,8 @@ impl SpamFilter {
 
     /// By the shared weights alone: an intruder could train those of the account.
     async fn is_outgoing_spam(&self, message: MessageId, body: Arc<BodyReader>) -> Result<bool, Failure> {
-        let (model, threshold) = (self.trained_model().await, Points(self.threshold().0.saturating_add(MARGIN_TENTHS)));
+        let (model, threshold) =
+            (self.samples.trained_model().await, Points(self.node.threshold().0.saturating_add(MARGIN_TENTHS)));
         let judging = blocking(move || {
             let excerpt = Excerpt::read(&mut Source(&body))?;
             let mut reasons = spam::rules::of_message(&excerpt);
@@ -99,12 +102,12 @@ impl SpamFilter {
     }
 
     async fn count_outgoing(&self, account: AccountId, row: &HoldRow, tally: Tally) {
-        self.outgoing.add((account, row.released_at), &tally, self.clock.now());
+        self.counts.add((account, row.released_at), &tally, self.node.clock.now());
         // Other counts wait for the node's periodic broadcast.
         if tally.is_suspect()
-            && let Some(news) = self.outgoing.take_news()
+            && let Some(news) = self.counts.take_news()
         {
-            self.cluster.notify_members(news.into()).await;
+            self.node.cluster.notify_members(news.into()).await;
         }
     }
 
@@ -114,14 +117,14 @@ impl SpamFilter {
         if row.hold.is_some() {
             return Ok(true);
         }
-        let Some(hold) = self.outgoing.hold((account, row.released_at), self.clock.now()) else { return Ok(false) };
+        let Some(hold) = self.counts.hold((account, row.released_at), self.node.clock.now()) else { return Ok(false) };
         // A removed account gets no row, but the rest of its spam is not sent either.
-        let Some(owner) = self.directory.account_by_id(account)? else { return Ok(true) };
+        let Some(owner) = self.node.directory.account_by_id(account)? else { return Ok(true) };
         row.hold = Some(hold);
         if !self.store_hold_row(account, row).await? {
             return Ok(self.hold_row(account)?.hold.is_some());
         }
-        self.metrics.spam.holds.increment();
+        self.node.metrics.spam.holds.increment();
         let (cause, count, total) = (hold.cause.name(), hold.count, hold.total);
         tracing::warn!(account = owner.address, cause, count, total, "holding an account's outgoing mail");
         Ok(true)

@@ -360,6 +360,11 @@ impl Logins {
         u64::try_from(self.shared.started.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
+    /// The node's clock.
+    pub fn clock(&self) -> Arc<dyn Clock> {
+        self.shared.clock.clone()
+    }
+
     /// The time of the node's clock.
     pub(crate) fn unix_millis(&self) -> UnixMillis {
         self.shared.clock.now()

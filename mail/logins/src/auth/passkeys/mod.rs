@@ -125,14 +125,14 @@ impl Passkeys {
     }
 
     async fn open_session(&self, account: &Account, id: u64, name: &str) -> Result<String, AuthError> {
-        let token = self.passwords.open_proven(account.id, name, Origin::Passkey(id)).await?;
+        let token = self.passwords.accesses.open_proven(account.id, name, Origin::Passkey(id)).await?;
         // Removing a passkey ends the sessions that exist; this one may have been added just after that.
         let error = match self.find(account, id).await {
             Ok(Some(_)) => return Ok(token.write()),
             Ok(None) => AuthError::BadCredentials,
             Err(_) => AuthError::Unavailable,
         };
-        self.passwords.end_session(account.id, token.id).await?;
+        self.passwords.accesses.end_session(account.id, token.id).await?;
         Err(error)
     }
 
@@ -141,7 +141,7 @@ impl Passkeys {
         let Assertion { client_data, authenticator_data, signature, .. } = assertion;
         let challenge = ClientData::parse(client_data, site, Ceremony::Get)?.challenge;
         let expires_at = self.challenges().check(&challenge, LOG_IN, now).ok_or(Refusal::Challenge)?;
-        let account = match self.passwords.enabled(assertion.account) {
+        let account = match self.passwords.accounts.enabled(assertion.account) {
             Ok(account) => account,
             Err(AuthError::Unavailable) => return Err(Failure::Unavailable),
             Err(_) => return Err(Refusal::Unknown.into()),
@@ -219,7 +219,7 @@ impl Passkeys {
     pub async fn remove(&self, account: &Account, id: u64, kept: Option<AccessId>) -> Result<bool, StoreError> {
         let is_its_session =
             |session, row: &AccessRow| Origin::of(row) == Some(Origin::Passkey(id)) && Some(session) != kept;
-        let end_sessions = || self.passwords.remove_accesses(account.id, is_its_session).boxed();
+        let end_sessions = || self.passwords.accesses.remove_accesses(account.id, is_its_session).boxed();
         // Before, so that a failure leaves the passkey to be removed again; after, for sessions opened in between.
         end_sessions().await.map_err(|_| StoreError::Unavailable)?;
         // An entry for a missing passkey would leave an audit record of no change.
@@ -237,9 +237,9 @@ impl Passkeys {
         Box::pin(async move {
             let passkeys = self.list(account).await?;
             let is_app_password = |_, row: &AccessRow| row.kind == AccessKind::AppPassword;
-            let removed = self.passwords.remove_accesses(account.id, is_app_password).boxed().await;
+            let removed = self.passwords.accesses.remove_accesses(account.id, is_app_password).boxed().await;
             removed.map_err(|_| StoreError::Unavailable)?;
-            self.passwords.revoke_api_tokens(account.id).boxed().await.map_err(|_| StoreError::Unavailable)?;
+            self.passwords.accesses.revoke_api_tokens(account.id).boxed().await.map_err(|_| StoreError::Unavailable)?;
             for (id, _) in passkeys {
                 self.remove(account, id, None).await?;
             }

@@ -1,7 +1,7 @@
 //! Access tokens of OpenID providers. A token is a secret, so it goes only to a provider that can have issued it.
 
 use super::accesses::{LETTERS, Token};
-use super::external::refuse;
+use super::external::{SourceChecks, refuse};
 use super::login::{Checked, detached};
 use super::{Account, AuthError, Grant, Passwords, generated, keyed, unreadable};
 use crate::auth::API_TOKEN_PREFIX;
@@ -15,6 +15,48 @@ use mail_core::directory::login_name;
 use model::directory::domain_of;
 use protocols_base::sasl::Password;
 
+impl SourceChecks {
+    /// The sources that may see this token.
+    pub(super) async fn providers_for(&self, username: Option<&str>, token: &str) -> Result<Vec<Source>, AuthError> {
+        let Some(sources) = self.sources.as_ref().filter(|_| !is_ours(token)) else { return Ok(Vec::new()) };
+        let found = route(&sources.all().map_err(unreadable)?, username, token);
+        // The provider may have been added a moment ago on another node.
+        if found.is_empty() && self.accounts.directory.catch_up().await {
+            return Ok(route(&sources.all().map_err(unreadable)?, username, token));
+        }
+        Ok(found)
+    }
+
+    async fn ask_provider(&self, sources: &Sources, provider: &Source, token: &Password) -> Result<Grant, SourceError> {
+        // A JWT is checked here, and becomes valid as soon as the provider's new key is known.
+        let hash = claimed_issuer(token.as_str()).is_none().then(|| self.token_hash(provider, token));
+        let Authenticated { user, expires_at } = self.ask_source(sources, provider, Proof::Token(token), hash).await?;
+        let now = self.accounts.clock.now();
+        let expires_at = expires_at.unwrap_or(now + DEFAULT_TOKEN_LIFETIME_MS);
+        if expires_at <= now {
+            return Err(SourceError::Rejected("the token has expired".to_owned()));
+        }
+        let (account, _) = sources.provision(provider, &user).await?;
+        let grant = Grant::by_access_token(account, &provider.name, &user.id, expires_at);
+        self.memory.accepted_tokens.insert(self.token_hash(provider, token), grant.clone(), now);
+        Ok(grant)
+    }
+
+    fn cached_token(&self, provider: &Source, token: &Password) -> Option<Grant> {
+        let now = self.accounts.clock.now();
+        let grant = self.memory.accepted_tokens.get(&self.token_hash(provider, token), ACCEPTED_LIFETIME, now)?;
+        let revocation = self.accounts.directory.with_rows(|rows| grant.revocation(rows, now));
+        revocation.ok().flatten().is_none().then(|| {
+            self.metrics.source_logins.increment(&provider.name, "cached");
+            grant
+        })
+    }
+
+    fn token_hash(&self, provider: &Source, token: &Password) -> [u8; 32] {
+        keyed(&self.cache_key(provider), &[token.as_bytes()])
+    }
+}
+
 impl Passwords {
     /// The holder of an HTTP bearer token (RFC 6750): a session's, a provider's, or an address, a colon and an app
     /// password, for programs that take nothing but a token.
@@ -25,22 +67,11 @@ impl Passwords {
         if let Some((name, password)) = token.rsplit_once(':').filter(|(name, _)| name.contains('@')) {
             return Box::pin(self.by_token(client, name, &Password::new(password.to_owned()))).await;
         }
-        let providers = self.providers_for(None, token).await?;
+        let providers = self.at_sources.providers_for(None, token).await?;
         if providers.is_empty() {
-            return self.resume(token).await;
+            return self.accesses.resume(token).await;
         }
         self.by_access_token(client, providers, None, &Password::new(token.to_owned())).await
-    }
-
-    /// The sources that may see this token.
-    pub(super) async fn providers_for(&self, username: Option<&str>, token: &str) -> Result<Vec<Source>, AuthError> {
-        let Some(sources) = self.sources.as_ref().filter(|_| !is_ours(token)) else { return Ok(Vec::new()) };
-        let found = route(&sources.all().map_err(unreadable)?, username, token);
-        // The provider may have been added a moment ago on another node.
-        if found.is_empty() && self.shared.directory.catch_up().await {
-            return Ok(route(&sources.all().map_err(unreadable)?, username, token));
-        }
-        Ok(found)
     }
 
     /// `username`, if there is one, must name the token's account.
@@ -51,7 +82,7 @@ impl Passwords {
         username: Option<&str>,
         token: &Password,
     ) -> Result<(Account, Grant), AuthError> {
-        if let Some(grant) = providers.iter().find_map(|provider| self.cached_token(provider, token))
+        if let Some(grant) = providers.iter().find_map(|provider| self.at_sources.cached_token(provider, token))
             && let Checked::Right(account, grant) = self.admit_token(grant, username)?
         {
             self.shared.metrics.logins.increment();
@@ -72,12 +103,12 @@ impl Passwords {
         username: Option<&str>,
         token: &Password,
     ) -> Result<Checked, AuthError> {
-        let sources = self.sources.as_deref().ok_or(AuthError::Unavailable)?;
+        let sources = self.at_sources.sources.as_deref().ok_or(AuthError::Unavailable)?;
         // The account may have been enabled, or given a second factor, a moment ago on another node.
-        let certain = self.shared.directory.catch_up().await;
+        let certain = self.accounts.directory.catch_up().await;
         let mut refusal = Ok(());
         for provider in providers {
-            match self.ask_provider(sources, provider, token).await {
+            match self.at_sources.ask_provider(sources, provider, token).await {
                 Ok(grant) => return self.admit_token(grant, username),
                 Err(error) => refusal = refusal.and(refuse(provider, username.unwrap_or_default(), &error, ())),
             }
@@ -85,42 +116,14 @@ impl Passwords {
         refusal.map(|()| Checked::Wrong { reason: Reason::InvalidToken, certain })
     }
 
-    async fn ask_provider(&self, sources: &Sources, provider: &Source, token: &Password) -> Result<Grant, SourceError> {
-        // A JWT is checked here, and becomes valid as soon as the provider's new key is known.
-        let hash = claimed_issuer(token.as_str()).is_none().then(|| self.token_hash(provider, token));
-        let Authenticated { user, expires_at } = self.ask_source(sources, provider, Proof::Token(token), hash).await?;
-        let now = self.shared.logins.unix_millis();
-        let expires_at = expires_at.unwrap_or(now + DEFAULT_TOKEN_LIFETIME_MS);
-        if expires_at <= now {
-            return Err(SourceError::Rejected("the token has expired".to_owned()));
-        }
-        let (account, _) = sources.provision(provider, &user).await?;
-        let grant = Grant::by_access_token(account, &provider.name, &user.id, expires_at);
-        self.shared.accepted_tokens.insert(self.token_hash(provider, token), grant.clone(), now);
-        Ok(grant)
-    }
-
     fn admit_token(&self, grant: Grant, username: Option<&str>) -> Result<Checked, AuthError> {
-        if !username.map_or(Ok(true), |username| self.is_named(grant.account, username))? {
+        if !username.map_or(Ok(true), |username| self.accounts.is_named(grant.account, username))? {
             tracing::info!(user = username, "the access token is valid, but not for the account with this address");
             return Ok(Checked::Wrong { reason: Reason::InvalidToken, certain: true });
         }
-        let account = self.enabled(grant.account)?;
-        self.for_programs(account.id)?;
+        let account = self.accounts.enabled(grant.account)?;
+        self.second_factors.for_programs(account.id)?;
         Ok(Checked::Right(account, grant))
-    }
-
-    fn cached_token(&self, provider: &Source, token: &Password) -> Option<Grant> {
-        let now = self.shared.logins.unix_millis();
-        let grant = self.shared.accepted_tokens.get(&self.token_hash(provider, token), ACCEPTED_LIFETIME, now)?;
-        self.revocation(&grant).is_none().then(|| {
-            self.shared.metrics.source_logins.increment(&provider.name, "cached");
-            grant
-        })
-    }
-
-    fn token_hash(&self, provider: &Source, token: &Password) -> [u8; 32] {
-        keyed(&self.cache_key(provider), &[token.as_bytes()])
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::credential::{self, Credential, Grant};
 use super::generated::{self, typed};
-use super::{Account, AuthError, Known, Passwords, unreadable};
+use super::{Account, Accounts, AuthError, Known, unreadable};
 use crate::auth::api_tokens::made_by;
 use crate::auth::logins::Client;
 use crate::limits::{ACCESS_USE_NOTED_AFTER, SESSION_LIFETIME};
@@ -14,8 +14,11 @@ use model::directory::access::{self, AccessCommand, AccessId, AccessKind, Access
 use model::directory::{DirectoryCommand, registry};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::{AccountId, Reply, UnixMillis};
+use parking_lot::Mutex;
 use protocols_base::sasl::Password;
 use sha2::{Digest, Sha256};
+use std::collections::HashSet;
+use std::sync::Arc;
 
 /// The protocol of pages, on which people log in with their own password.
 pub const PAGE: &str = "web";
@@ -81,7 +84,15 @@ impl Token {
     }
 }
 
-impl Passwords {
+/// Opens, checks and ends sessions and app passwords. Clones share their state.
+#[derive(Clone)]
+pub struct Accesses {
+    pub(super) accounts: Arc<Accounts>,
+    /// Those whose use is being noted.
+    pub(super) noted: Arc<Mutex<HashSet<AccessId>>>,
+}
+
+impl Accesses {
     /// Opens a session for somebody who has logged in; gives its token. `name` says what opened it, such as the browser.
     pub(super) async fn open_session(
         &self,
@@ -90,7 +101,7 @@ impl Passwords {
         origin: Origin,
     ) -> Result<Token, AuthError> {
         let secret: [u8; 32] = ids::random();
-        let now = self.shared.logins.unix_millis();
+        let now = self.accounts.clock.now();
         let lifetime = u64::try_from(SESSION_LIFETIME.as_millis()).unwrap_or(u64::MAX);
         let row = AccessRow {
             kind: AccessKind::Session,
@@ -101,7 +112,7 @@ impl Passwords {
             expires_at: Some(now.saturating_add(lifetime)),
             used_at: Some(now),
         };
-        match self.change_access(account, AccessCommand::Add(row)).await? {
+        match self.accounts.change_access(account, AccessCommand::Add(row)).await? {
             Reply::Access(id) => Ok(Token { account, id, secret }),
             _ => Err(AuthError::Unavailable),
         }
@@ -117,17 +128,17 @@ impl Passwords {
             return Ok(found);
         }
         // Opened a moment ago on another node? In a minority nobody knows (I10).
-        let certain = self.shared.directory.catch_up().await;
+        let certain = self.accounts.directory.catch_up().await;
         let error = if certain { AuthError::BadCredentials } else { AuthError::Unavailable };
         self.holder(&token)?.ok_or(error)
     }
 
     pub(super) fn holder(&self, token: &Token) -> Result<Option<(Account, Grant)>, AuthError> {
         let read = |rows: &dyn model::Read| access::access(rows, token.account, token.id);
-        let Some(row) = self.shared.directory.with_rows(read).map_err(unreadable)? else { return Ok(None) };
-        let now = self.shared.logins.unix_millis();
+        let Some(row) = self.accounts.directory.with_rows(read).map_err(unreadable)? else { return Ok(None) };
+        let now = self.accounts.clock.now();
         let Some(origin) = Origin::of(&row).filter(|_| is_valid(&row, &token.secret, now)) else { return Ok(None) };
-        let known = self.shared.directory.account_by_id(token.account).map_err(unreadable)?;
+        let known = self.accounts.directory.account_by_id(token.account).map_err(unreadable)?;
         let Some(known) = known.filter(|known| known.enabled) else { return Ok(None) };
         self.note_use(token.account, token.id, &row, now);
         let credential = Credential::Session { id: token.id, origin, password: credential::of_password(&known) };
@@ -140,27 +151,23 @@ impl Passwords {
         account: AccountId,
         is_chosen: impl Fn(AccessId, &AccessRow) -> bool,
     ) -> Result<(), AuthError> {
-        self.catch_up().await?;
-        let all = self.shared.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
+        self.accounts.catch_up().await?;
+        let all = self.accounts.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
         let chosen = all.iter().filter(|(id, row)| is_chosen(*id, row));
-        let removals: Vec<_> = chosen.map(|(id, _)| self.change_access(account, AccessCommand::Remove(*id))).collect();
+        let removals: Vec<_> =
+            chosen.map(|(id, _)| self.accounts.change_access(account, AccessCommand::Remove(*id))).collect();
         try_join_all(removals).await.map(drop)
     }
 
     /// Revokes the API tokens that the account has created.
     pub(crate) async fn revoke_api_tokens(&self, account: AccountId) -> Result<(), AuthError> {
-        let now = self.shared.logins.unix_millis();
-        for name in self.shared.directory.with_rows(|rows| made_by(rows, account, now)).map_err(unreadable)? {
+        let now = self.accounts.clock.now();
+        for name in self.accounts.directory.with_rows(|rows| made_by(rows, account, now)).map_err(unreadable)? {
             let revoke = DirectoryCommand::SetSetting { name: registry::API_TOKEN.of(&name), value: None };
-            self.shared.writer.write(revoke).await.map_err(|_| AuthError::Unavailable)?;
+            self.accounts.writer.write(revoke).await.map_err(|_| AuthError::Unavailable)?;
             tracing::info!(account = account.0, token = name, "API token revoked with its creator's password");
         }
         Ok(())
-    }
-
-    /// Waits until this node's copy of the directory has every acknowledged change.
-    pub(super) async fn catch_up(&self) -> Result<(), AuthError> {
-        self.shared.directory.catch_up().await.then_some(()).ok_or(AuthError::Unavailable)
     }
 
     /// Ends a session: its token is worth nothing from now on, on any node.
@@ -169,7 +176,7 @@ impl Passwords {
     /// `Unavailable` when that is not certain.
     pub async fn end_session(&self, account: AccountId, id: AccessId) -> Result<(), AuthError> {
         // Refused: it had ended before.
-        self.change_access(account, AccessCommand::Remove(id)).await.map(drop)
+        self.accounts.change_access(account, AccessCommand::Remove(id)).await.map(drop)
     }
 
     /// The account when this is one of its app passwords and for the client's protocol.
@@ -183,8 +190,8 @@ impl Passwords {
         let (Some((id, row)), Some(typed)) = (known.filter(|(_, row)| row.enabled), typed(text, LETTERS)) else {
             return Ok(None);
         };
-        let all = self.shared.directory.with_rows(|rows| access::accesses(rows, *id)).map_err(unreadable)?;
-        let now = self.shared.logins.unix_millis();
+        let all = self.accounts.directory.with_rows(|rows| access::accesses(rows, *id)).map_err(unreadable)?;
+        let now = self.accounts.clock.now();
         let is_it = |access: &AccessRow| {
             let fits = access.protocols.is_empty() || access.protocols.iter().any(|name| name == client.protocol);
             access.kind == AccessKind::AppPassword && fits && is_valid(access, typed.as_bytes(), now)
@@ -198,23 +205,26 @@ impl Passwords {
     /// Kept once a day: a login must not cost an entry in the log.
     fn note_use(&self, account: AccountId, id: AccessId, row: &AccessRow, now: UnixMillis) {
         let since = now.saturating_sub(row.used_at.unwrap_or_default());
-        if u128::from(since) < ACCESS_USE_NOTED_AFTER.as_millis() || !self.shared.noted.lock().insert(id) {
+        if u128::from(since) < ACCESS_USE_NOTED_AFTER.as_millis() || !self.noted.lock().insert(id) {
             return;
         }
-        let passwords = self.clone();
+        let Accesses { accounts, noted: noting } = self.clone();
         cluster::runtime::spawn(async move {
-            let noted = passwords.change_access(account, AccessCommand::Used(id, now)).await;
+            let noted = accounts.change_access(account, AccessCommand::Used(id, now)).await;
             tracing::debug!(account = account.0, access = %id, ?noted, "use of an access noted");
-            passwords.shared.noted.lock().remove(&id);
+            noting.lock().remove(&id);
         });
     }
 
-    pub(super) async fn change_access(&self, account: AccountId, command: AccessCommand) -> Result<Reply, AuthError> {
-        let written = self.shared.writer.write(DirectoryCommand::Access { account, command }).await;
-        written.map_err(|error| {
-            tracing::warn!(account = account.0, error, "failed to record a login in the directory");
-            AuthError::Unavailable
-        })
+    /// Opens a session for somebody who has proven to be the owner by other means than a password; gives its token.
+    ///
+    /// # Errors
+    /// See [`AuthError`].
+    pub(crate) async fn open_proven(&self, id: AccountId, name: &str, origin: Origin) -> Result<Token, AuthError> {
+        // Disabled a moment ago on another node?
+        self.accounts.catch_up().await?;
+        let account = self.accounts.enabled(id)?;
+        self.open_session(account.id, name, origin).await
     }
 }
 

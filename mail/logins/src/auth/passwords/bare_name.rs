@@ -15,19 +15,19 @@ impl Passwords {
         if let Some(address) = self.system_user(username)? {
             return Ok(address.into());
         }
-        let domain = self.shared.directory.default_domain().map_err(unreadable)?;
+        let domain = self.accounts.directory.default_domain().map_err(unreadable)?;
         Ok(domain.map_or(Cow::Borrowed(username), |domain| Cow::Owned(format!("{username}@{domain}"))))
     }
 
     /// The address in the domain of the only PAM source, unless a local account has it.
     fn system_user(&self, username: &str) -> Result<Option<String>, AuthError> {
-        let Some(sources) = &self.sources else { return Ok(None) };
+        let Some(sources) = &self.at_sources.sources else { return Ok(None) };
         let sources = sources.all().map_err(unreadable)?;
         let pam = sources.iter().filter(|source| matches!(source.options, SourceOptions::Pam(_)));
         let mut domains = pam.filter_map(|source| source.domains.first());
         let (Some(domain), None) = (domains.next(), domains.next()) else { return Ok(None) };
         let address = format!("{username}@{domain}");
-        Ok(self.may_be_external(&address)?.then_some(address))
+        Ok(self.at_sources.may_be_external(&address)?.then_some(address))
     }
 
     /// The name under which a user's sessions are counted, however it was typed.

@@ -2,22 +2,43 @@
 //! password.
 
 use super::login::Checked;
-use super::{Account, AuthError, Grant, Known, Passwords, disabled, keyed, unreadable};
+use super::recent::Recent;
+use super::{Account, Accounts, AuthError, Grant, Known, disabled, keyed, unreadable};
 use crate::auth::logins::{Client, Reason};
 use crate::limits::sources::{ACCEPTED_LIFETIME, REJECTED_LIFETIME};
 use crate::sources::{Authenticated, Proof, SourceError, Sources, Steps, User};
 use mail_api::admin::Source;
 use mail_core::directory::{login_name, normalise_address};
+use mail_core::ids;
+use mail_core::metrics::Metrics;
 use model::AccountId;
 use model::directory::domain_of;
 use model::directory::links::{self, Link, LinkKind};
 use protocols_base::sasl::Password;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
+
+/// Checks passwords and tokens at the login sources, and remembers their answers briefly. Clones share that memory.
+#[derive(Clone)]
+pub(super) struct SourceChecks {
+    pub accounts: Arc<Accounts>,
+    pub metrics: Arc<Metrics>,
+    pub memory: Arc<Answers>,
+    pub sources: Option<Arc<Sources>>,
+}
+
+pub(super) struct Answers {
+    key: [u8; 32],
+    accepted_passwords: Recent<AccountId, [u8; 32]>,
+    pub accepted_tokens: Recent<[u8; 32], Grant>,
+    /// Passwords and tokens.
+    rejected: Recent<[u8; 32], ()>,
+}
 
 /// A password, and the source that is to check it.
 struct Login<'a> {
-    passwords: &'a Passwords,
+    checks: &'a SourceChecks,
     sources: &'a Sources,
     source: Source,
     address: String,
@@ -30,10 +51,10 @@ impl Login<'_> {
     async fn authenticate(&self, id: &str, revision: u64) -> Result<User, SourceError> {
         let proof = Proof::Password { id, address: &self.address, password: self.password, peer: self.peer };
         let hash = keyed(
-            &self.passwords.cache_key(&self.source),
+            &self.checks.cache_key(&self.source),
             &[b"\0password", &revision.to_be_bytes(), &id.len().to_be_bytes(), id.as_bytes(), self.password.as_bytes()],
         );
-        let user = self.passwords.ask_source(self.sources, &self.source, proof, Some(hash)).await?.user;
+        let user = self.checks.ask_source(self.sources, &self.source, proof, Some(hash)).await?.user;
         if user.id == id { Ok(user) } else { Err(SourceError::Rejected("the source returned another user".to_owned())) }
     }
 
@@ -58,10 +79,21 @@ impl Login<'_> {
     }
 }
 
-impl Passwords {
+impl SourceChecks {
+    /// Without any source.
+    pub(super) fn new(accounts: Arc<Accounts>, metrics: Arc<Metrics>) -> SourceChecks {
+        let memory = Answers {
+            key: ids::random(),
+            accepted_passwords: Recent::new(),
+            accepted_tokens: Recent::new(),
+            rejected: Recent::new(),
+        };
+        SourceChecks { accounts, metrics, memory: Arc::new(memory), sources: None }
+    }
+
     /// Whether a source checks this name's password: the account is linked, or may become so by this login.
     pub(super) fn may_be_external(&self, username: &str) -> Result<bool, AuthError> {
-        match self.known(username)? {
+        match self.accounts.known(username)? {
             Some((_, row)) if !row.credentials.is_external() => Ok(false),
             Some((id, _)) if self.source_link(id)?.is_some() => Ok(true),
             _ => Ok(self.source_of_domain(username)?.is_some()),
@@ -69,7 +101,7 @@ impl Passwords {
     }
 
     fn source_link(&self, account: AccountId) -> Result<Option<Link>, AuthError> {
-        self.shared.directory.with_rows(|rows| links::of(rows, account, LinkKind::Password)).map_err(unreadable)
+        self.accounts.directory.with_rows(|rows| links::of(rows, account, LinkKind::Password)).map_err(unreadable)
     }
 
     fn source_of_domain(&self, username: &str) -> Result<Option<Source>, AuthError> {
@@ -85,7 +117,7 @@ impl Passwords {
         password: &Password,
         certain: bool,
     ) -> Result<Checked, AuthError> {
-        let linked = match self.known(username)? {
+        let linked = match self.accounts.known(username)? {
             Some(known) => self.source_link(known.0)?.map(|link| (known, link)),
             None => None,
         };
@@ -99,16 +131,16 @@ impl Passwords {
             return Err(AuthError::Unavailable);
         };
         let address = login_name(username);
-        let login = Login { passwords: self, sources, source, address, password, peer: client.peer };
+        let login = Login { checks: self, sources, source, address, password, peer: client.peer };
         let result = match &linked {
             Some((known, link)) => login.verify(known, link).await,
             None => login.provision().await,
         };
         match (result, linked) {
             // The login may have renamed the account.
-            (Ok(Some(known)), _) if self.is_named(known.0, username)? => {
+            (Ok(Some(known)), _) if self.accounts.is_named(known.0, username)? => {
                 let hash = self.cache_hash(&login.source, &known, password);
-                self.shared.accepted_passwords.insert(known.0, hash, self.shared.logins.unix_millis());
+                self.memory.accepted_passwords.insert(known.0, hash, self.accounts.clock.now());
                 admit(known)
             }
             (Ok(_), _) => Ok(Checked::Wrong { reason: Reason::NoAccount, certain }),
@@ -117,7 +149,7 @@ impl Passwords {
                 if let Some((known, _)) = linked {
                     let hash = self.cache_hash(&login.source, &known, password);
                     let is_disabled = matches!(error, SourceError::Disabled(_));
-                    self.shared.accepted_passwords.remove_if(&known.0, |cached| is_disabled || *cached == hash);
+                    self.memory.accepted_passwords.remove_if(&known.0, |cached| is_disabled || *cached == hash);
                 }
                 refuse(&login.source, username, &error, Checked::Wrong { reason: Reason::WrongPassword, certain })
             }
@@ -132,46 +164,41 @@ impl Passwords {
         proof: Proof<'_>,
         hash: Option<[u8; 32]>,
     ) -> Result<Authenticated, SourceError> {
-        let (rejected, logins) = (&self.shared.rejected, &self.shared.logins);
-        if hash.is_some_and(|hash| rejected.get(&hash, REJECTED_LIFETIME, logins.unix_millis()).is_some()) {
-            self.shared.metrics.source_logins.increment(&source.name, "rejected");
+        let (rejected, clock) = (&self.memory.rejected, &self.accounts.clock);
+        if hash.is_some_and(|hash| rejected.get(&hash, REJECTED_LIFETIME, clock.now()).is_some()) {
+            self.metrics.source_logins.increment(&source.name, "rejected");
             let seconds = REJECTED_LIFETIME.as_secs();
             return Err(SourceError::Rejected(format!("the same credential was rejected within {seconds} s")));
         }
         let (client, steps) = (sources.client(source)?, Steps::default());
         let result = client.authenticate(proof, &steps).await;
         if let (Err(SourceError::Rejected(_)), Some(hash)) = (&result, hash) {
-            rejected.insert(hash, (), logins.unix_millis());
+            rejected.insert(hash, (), clock.now());
         }
         result
     }
 
-    /// Whether `username` is this account's address.
-    pub(super) fn is_named(&self, account: AccountId, username: &str) -> Result<bool, AuthError> {
-        Ok(self.known(username)?.is_some_and(|(id, _)| id == account))
-    }
-
     fn check_in_outage(&self, login: &Login<'_>, id: AccountId) -> Result<Checked, AuthError> {
         let grace = Duration::from_secs(login.source.outage_grace_seconds);
-        let cached = self.shared.accepted_passwords.get(&id, grace, self.shared.logins.unix_millis());
+        let cached = self.memory.accepted_passwords.get(&id, grace, self.accounts.clock.now());
         // Read again: the account may have changed while the source hung.
-        let row = self.shared.directory.account_by_id(id).map_err(unreadable)?;
+        let row = self.accounts.directory.account_by_id(id).map_err(unreadable)?;
         let (cached, known) = cached.zip(row.map(|row| (id, row))).ok_or(AuthError::Unavailable)?;
         if cached != self.cache_hash(&login.source, &known, login.password) {
             // Counted, or an outage would allow unlimited guesses against the cache.
             return Ok(Checked::Wrong { reason: Reason::WrongPassword, certain: false });
         }
-        self.shared.metrics.source_logins.increment(&login.source.name, "grace");
+        self.metrics.source_logins.increment(&login.source.name, "grace");
         admit(known)
     }
 
     /// The login, if the account's source has just accepted this password.
     pub(super) fn recently_accepted(&self, known: &Known, password: &Password) -> Option<(Account, Grant)> {
         let (id, row) = known;
-        let cached = self.shared.accepted_passwords.get(id, ACCEPTED_LIFETIME, self.shared.logins.unix_millis())?;
+        let cached = self.memory.accepted_passwords.get(id, ACCEPTED_LIFETIME, self.accounts.clock.now())?;
         let source = self.sources.as_ref()?.named(&self.source_link(*id).ok()??.source).ok()??;
         (row.enabled && cached == self.cache_hash(&source, known, password)).then(|| {
-            self.shared.metrics.source_logins.increment(&source.name, "cached");
+            self.metrics.source_logins.increment(&source.name, "cached");
             (Account::of(*id, row.clone()), Grant::by_password(*id, row))
         })
     }
@@ -187,7 +214,7 @@ impl Passwords {
     /// Changes with the source's configuration, except for the grace, which an operator may extend during an outage.
     pub(super) fn cache_key(&self, source: &Source) -> [u8; 32] {
         let configuration = serde_json::to_vec(&Source { outage_grace_seconds: 0, ..source.clone() });
-        keyed(&self.shared.memory_key, &[&configuration.unwrap_or_default()])
+        keyed(&self.memory.key, &[&configuration.unwrap_or_default()])
     }
 }
 

@@ -2,20 +2,27 @@
 //! node writes an account once a day, and many accounts in one entry, because each entry empties the directory's caches.
 
 use super::credential::Credential;
-use super::{Grant, Passwords, Shared};
+use super::{Accounts, Grant};
 use crate::limits::logins::LAST_LOGIN_PAUSE;
 use cluster::runtime::{sleep, spawn};
 use model::directory::{DirectoryCommand, last_login};
 use model::limits::SETTINGS_PER_ENTRY_MAX;
 use model::{AccountId, Read, ReadError, Reply};
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
+/// See the module.
+pub struct LastLogins {
+    accounts: Arc<Accounts>,
+    days: Mutex<Days>,
+}
+
 /// Bounded by the number of accounts.
 #[derive(Default)]
-pub(super) struct LastLogins {
+struct Days {
     today: u64,
     /// Recorded today, or about to be.
     seen: BTreeSet<AccountId>,
@@ -24,7 +31,7 @@ pub(super) struct LastLogins {
     has_writer: bool,
 }
 
-impl LastLogins {
+impl Days {
     /// Returns whether the caller must start the writer.
     fn add(&mut self, account: AccountId, day: u64) -> bool {
         if std::mem::replace(&mut self.today, day) != day {
@@ -52,51 +59,55 @@ impl LastLogins {
     }
 }
 
-impl Passwords {
+impl LastLogins {
+    pub(super) fn new(accounts: Arc<Accounts>) -> Arc<LastLogins> {
+        Arc::new(LastLogins { accounts, days: Mutex::default() })
+    }
+
     /// Records a successful login. Master users and temporary passwords do not count: they are not the owner.
-    pub fn note_login(&self, grant: &Grant) {
+    pub fn note(self: &Arc<Self>, grant: &Grant) {
         if matches!(grant.credential, Credential::Master(_) | Credential::Temporary(_)) {
             return;
         }
-        let day = self.shared.logins.unix_millis() / DAY_MS;
-        let needs_writer = self.shared.last_logins.lock().add(grant.account, day);
+        let day = self.accounts.clock.now() / DAY_MS;
+        let needs_writer = self.days.lock().add(grant.account, day);
         if needs_writer {
-            spawn(write_pending(Arc::downgrade(&self.shared)));
+            spawn(write_pending(Arc::downgrade(self)));
         }
     }
 }
 
-async fn write_pending(service: Weak<Shared>) {
+async fn write_pending(service: Weak<LastLogins>) {
     loop {
         sleep(LAST_LOGIN_PAUSE).await;
-        let Some(shared) = service.upgrade() else { return };
-        let batch = shared.last_logins.lock().next_batch();
+        let Some(logins) = service.upgrade() else { return };
+        let batch = logins.days.lock().next_batch();
         if batch.is_empty() {
             return;
         }
-        let mut written = write(&shared, batch.clone()).await;
+        let mut written = write(&logins.accounts, batch.clone()).await;
         // Another node may have recorded one of these accounts meanwhile, which refuses the whole entry.
         if written.is_err() {
-            written = write(&shared, batch.clone()).await;
+            written = write(&logins.accounts, batch.clone()).await;
         }
         if let Err(error) = written {
             tracing::debug!(accounts = batch.len(), error, "failed to record last logins");
-            shared.last_logins.lock().forget(&batch);
+            logins.days.lock().forget(&batch);
         }
     }
 }
 
-async fn write(shared: &Shared, batch: Vec<(AccountId, u64)>) -> Result<(), String> {
+async fn write(accounts: &Accounts, batch: Vec<(AccountId, u64)>) -> Result<(), String> {
     let plan = move |rows: &dyn Read| -> Result<Vec<_>, ReadError> {
         batch.iter().filter_map(|(account, day)| last_login::swap(rows, *account, *day).transpose()).collect()
     };
-    let directory = shared.directory.clone();
+    let directory = accounts.directory.clone();
     let swaps = cluster::runtime::blocking(move || directory.with_rows(plan)).await;
     let swaps = swaps.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
     if swaps.is_empty() {
         return Ok(());
     }
-    match shared.writer.write(DirectoryCommand::SwapSettings { swaps }).await? {
+    match accounts.writer.write(DirectoryCommand::SwapSettings { swaps }).await? {
         Reply::Refused(refusal) => Err(format!("rejected by the directory: {refusal:?}")),
         _ => Ok(()),
     }
@@ -110,7 +121,7 @@ mod tests {
 
     #[test]
     fn an_account_is_written_once_a_day_unless_that_fails() {
-        let mut logins = LastLogins::default();
+        let mut logins = Days::default();
         assert_eq!([logins.add(ANN, 7), logins.add(ANN, 7)], [true, false]);
         assert_eq!([logins.next_batch(), logins.next_batch()], [vec![(ANN, 7)], vec![]]);
         assert!(!logins.add(ANN, 7) && logins.pending.is_empty());
@@ -122,7 +133,7 @@ mod tests {
 
     #[test]
     fn a_crowd_has_one_writer_and_few_entries() {
-        let mut logins = LastLogins::default();
+        let mut logins = Days::default();
         let crowd = 0..=SETTINGS_PER_ENTRY_MAX as u64;
         assert_eq!(crowd.filter(|id| logins.add(AccountId(*id), 7)).count(), 1);
         assert_eq!([(); 3].map(|()| logins.next_batch().len()), [SETTINGS_PER_ENTRY_MAX, 1, 0]);

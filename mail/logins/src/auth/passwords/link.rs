@@ -76,8 +76,8 @@ impl Passwords {
 
     async fn account_of_link(&self, token: &LinkToken) -> Result<Option<Account>, AuthError> {
         // Another node may have created or revoked it a moment ago.
-        self.catch_up().await?;
-        let (directory, now) = (&self.shared.directory, self.shared.logins.unix_millis());
+        self.accounts.catch_up().await?;
+        let (directory, now) = (&self.accounts.directory, self.shared.logins.unix_millis());
         let is_valid = directory.with_rows(|rows| {
             let is_local = links::of(rows, token.account, LinkKind::Password)?.is_none();
             Ok(is_local && password_link::is_valid(rows, now, token.account, &token.hash())?)
@@ -97,14 +97,14 @@ impl Passwords {
         let (account, link) = self.verify_link(peer, token).await?;
         strength::check(&account.address, password).map_err(weak)?;
         let password = prepared(password).map_err(not_derived)?;
-        let credentials = self.derive_in_turn(password.clone()).await.map_err(not_derived)?;
+        let credentials = self.hashes.derive_in_turn(password.clone()).await.map_err(not_derived)?;
 
         // Before, so that a failure leaves the link to be used again; after, for those added in between.
         if !link.keeps_credentials {
             passkeys.end_all_credentials(&account).await.map_err(|_| LinkError::Unavailable)?;
         }
         let command = DirectoryCommand::RedeemPasswordLink { account: account.id, hash: link.hash(), credentials };
-        match self.shared.writer.write(command).await {
+        match self.accounts.writer.write(command).await {
             Ok(Reply::Done) => {}
             Ok(_) => return Err(LinkError::Invalid),
             Err(error) => {
@@ -122,7 +122,7 @@ impl Passwords {
             );
         }
 
-        self.keep_sha1_keys(&account.address, &password).await;
+        self.hashes.keep_sha1_keys(&account.address, &password).await;
         tracing::info!(account = account.address, address = %peer, "password set through a link");
         Ok(())
     }

@@ -8,19 +8,50 @@
 //! seconds: only for blocking threads.
 
 use super::hashes::foreign::{self, Foreign, Function};
-use super::{Account, AuthError, Grant, Known, Passwords, disabled, keyed, prepared};
-use crate::auth::logins::Queue;
+use super::{Account, Accounts, AuthError, DeriveError, Grant, Known, disabled, keyed, prepared};
+use crate::auth::logins::{Logins, Queue};
 use crate::limits::logins::CHECK_PATIENCE;
 use crate::limits::{VERIFIED_PASSWORD_LIFETIME, VERIFIED_PASSWORDS_MAX};
 use argon2::Argon2;
 use argon2::password_hash::PasswordVerifier;
 use cluster::runtime::{Instant, blocking, timeout};
+use mail_core::ids;
+use mail_core::live::Live;
 use model::directory::row::{AccountRow, Credentials, ScramKeys as KeptKeys};
+use parking_lot::Mutex;
 use protocols_base::sasl::{Password, ScramKeys};
 use sha1::Sha1;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 use subtle::ConstantTimeEq;
 
-impl Passwords {
+/// Checks and derives the hashes of local passwords. Clones share their memory.
+#[derive(Clone)]
+pub struct Hashes {
+    pub(super) accounts: Arc<Accounts>,
+    /// Hands out the turns at hashing.
+    pub(super) logins: Logins,
+    pub(super) memory: Arc<Memory>,
+    pub(super) offers_sha1: Live<bool>,
+}
+
+pub(super) struct Memory {
+    /// Of a password that nobody knows, checked for unknown users so that they take as long as known ones.
+    nobody: Credentials,
+    key: [u8; 32],
+    pub verified: Mutex<HashMap<[u8; 32], Instant>>,
+    /// Addresses whose foreign hash is being replaced: a client that opens many sessions at once costs one replacement.
+    /// Bounded by the sessions.
+    pub replacing: Mutex<HashSet<String>>,
+}
+
+impl Hashes {
+    pub(super) fn new(accounts: Arc<Accounts>, logins: Logins) -> Result<Hashes, DeriveError> {
+        let nobody = Hashes::derive(&model::hex::encode(&ids::random::<32>()))?;
+        let memory = Memory { nobody, key: ids::random(), verified: Mutex::default(), replacing: Mutex::default() };
+        Ok(Hashes { accounts, logins, memory: Arc::new(memory), offers_sha1: false.into() })
+    }
+
     /// Whether this is the account's local password. Counts no guess and writes nothing.
     pub async fn is_local_password(&self, row: &AccountRow, password: &str) -> Result<bool, AuthError> {
         let Ok(password) = prepared(password) else { return Ok(false) };
@@ -48,7 +79,7 @@ impl Passwords {
     ) -> Result<Option<(Account, Grant)>, AuthError> {
         let Ok(password) = &prepared(password.as_str()) else { return Ok(None) };
         let known = known.filter(|(_, row)| !row.credentials.is_external());
-        let kept = known.map_or(&self.shared.nobody, |(_, row)| &row.credentials);
+        let kept = known.map_or(&self.memory.nobody, |(_, row)| &row.credentials);
         let address = known.map(|(_, row)| row.address.clone()).unwrap_or_default();
         let correct = self.check(queue, address, kept.clone(), password.clone()).await?;
         let Some((id, row)) = known.filter(|_| correct) else { return Ok(None) };
@@ -71,7 +102,7 @@ impl Passwords {
         kept: Credentials,
         password: Password,
     ) -> Result<bool, AuthError> {
-        let turn = timeout(CHECK_PATIENCE, self.shared.logins.turns().take(queue)).await;
+        let turn = timeout(CHECK_PATIENCE, self.logins.turns().take(queue)).await;
         let _turn = turn.ok().flatten().ok_or(AuthError::Unavailable)?;
         // A mail program opens several connections at once: another one's check may have ended during the wait.
         if self.remembers(&self.memory_of(&kept.argon2, &password)) {
@@ -83,11 +114,11 @@ impl Passwords {
 
     /// The name under which a verified password is remembered; the kept hash is in it, so a changed password forgets.
     fn memory_of(&self, hash: &str, password: &Password) -> [u8; 32] {
-        keyed(&self.shared.memory_key, &[hash.as_bytes(), b"\0", password.as_bytes()])
+        keyed(&self.memory.key, &[hash.as_bytes(), b"\0", password.as_bytes()])
     }
 
     fn remembers(&self, memory: &[u8; 32]) -> bool {
-        let mut verified = self.shared.verified.lock();
+        let mut verified = self.memory.verified.lock();
         match verified.get(memory) {
             Some(at) if at.elapsed() < VERIFIED_PASSWORD_LIFETIME => true,
             Some(_) => {
@@ -100,7 +131,7 @@ impl Passwords {
 
     /// Keeps the time of the first check, so that even a busy client's password is hashed again now and then.
     fn remember(&self, memory: [u8; 32]) {
-        let mut verified = self.shared.verified.lock();
+        let mut verified = self.memory.verified.lock();
         if verified.len() >= VERIFIED_PASSWORDS_MAX {
             verified.clear();
         }
@@ -168,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_password_must_fit_both_the_keys_and_the_hash() {
-        let (one, other) = (Passwords::derive("one").unwrap(), Passwords::derive("other").unwrap());
+        let (one, other) = (Hashes::derive("one").unwrap(), Hashes::derive("other").unwrap());
         assert!(accepts(&one, "one"));
 
         let mixed = Credentials { argon2: other.argon2, ..one };
@@ -177,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_guess_is_rejected_without_argon2() {
-        let mut kept = Passwords::derive("right").unwrap();
+        let mut kept = Hashes::derive("right").unwrap();
         let endless = kept.argon2.replace(&format!(",t={ARGON2_PASSES},"), ",t=1000000000,");
         assert_ne!(std::mem::replace(&mut kept.argon2, endless), kept.argon2);
 

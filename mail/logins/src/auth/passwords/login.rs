@@ -3,7 +3,6 @@
 use super::{Account, AuthError, Grant, Known, Passwords, credential};
 use crate::auth::logins::{Attempt, Client, Guess, Queue, Reason, Refused};
 use futures::future::BoxFuture;
-use model::AccountId;
 use protocols_base::sasl::Password;
 use tokio::sync::oneshot;
 
@@ -37,13 +36,16 @@ impl Passwords {
             if client.mechanism.takes_token() {
                 return self.by_token(client, username, password).await;
             }
-            let first = self.known(username)?;
+            let first = self.accounts.known(username)?;
             // Who has just shown the right password is not slowed down by others who guess at it. That holds only in
             // the account's known networks: from elsewhere, the caches would answer guesses beyond every limit.
             let at_home = first.as_ref().filter(|_| self.shared.logins.is_known(client, username));
-            let cached = self.remembered(at_home, password).or_else(|| self.recently_accepted(at_home?, password));
+            let cached = self
+                .hashes
+                .remembered(at_home, password)
+                .or_else(|| self.at_sources.recently_accepted(at_home?, password));
             if let Some((account, grant)) = cached {
-                self.for_programs(account.id)?;
+                self.second_factors.for_programs(account.id)?;
                 self.shared.metrics.logins.increment();
                 return Ok((account, grant));
             }
@@ -52,13 +54,13 @@ impl Passwords {
                 self.shared.metrics.logins.increment();
                 return Ok((account, grant));
             }
-            if let Some(found) = self.by_app_password(client, first.as_ref(), password)? {
+            if let Some(found) = self.accesses.by_app_password(client, first.as_ref(), password)? {
                 self.shared.metrics.logins.increment();
                 return Ok(found);
             }
             let (attempt, account, grant) = self.attempt(client, username, password).await?;
             if matches!(grant.credential, credential::Credential::Password(_))
-                && let Err(error) = self.for_programs(account.id)
+                && let Err(error) = self.second_factors.for_programs(account.id)
             {
                 attempt.not_checked();
                 return Err(error);
@@ -78,11 +80,6 @@ impl Passwords {
         Ok(self.identify(client, username, password).await?.0)
     }
 
-    /// The account's own password is not for programs when it has a second factor.
-    pub(super) fn for_programs(&self, account: AccountId) -> Result<(), AuthError> {
-        if self.second_factor(account)?.is_some() { Err(AuthError::AppPassword) } else { Ok(()) }
-    }
-
     /// Checks a password within the bounds of [`crate::auth::logins`].
     pub(super) async fn attempt(
         &self,
@@ -90,8 +87,8 @@ impl Passwords {
         username: &str,
         password: &Password,
     ) -> Result<Passed, AuthError> {
-        let may_be_external = self.may_be_external(username)?;
-        let known = self.known(username)?;
+        let may_be_external = self.at_sources.may_be_external(username)?;
+        let known = self.accounts.known(username)?;
         let stored = standing(known.as_ref()).map_or("", |(hash, _)| hash);
         let attempt = self.shared.logins.begin_with(client, username, Guess { password, stored }).await;
         let attempt = attempt.map_err(|Refused| AuthError::Unavailable)?;
@@ -110,10 +107,10 @@ impl Passwords {
         username: &str,
         password: &Password,
     ) -> Result<Checked, AuthError> {
-        let first = self.known(username)?;
+        let first = self.accounts.known(username)?;
         let mut is_disabled = false;
-        if !self.may_be_external(username)? {
-            match self.verify_by(queue, first.as_ref(), password).await {
+        if !self.at_sources.may_be_external(username)? {
+            match self.hashes.verify_by(queue, first.as_ref(), password).await {
                 Ok(Some((account, grant))) => return Ok(Checked::Right(account, grant)),
                 Ok(None) => {}
                 Err(AuthError::Disabled) => is_disabled = true,
@@ -121,20 +118,20 @@ impl Passwords {
             }
         }
         // Made, enabled or given a new password a moment ago on another node? Then no source must see the password.
-        let certain = self.shared.directory.catch_up().await;
-        let second = self.known(username)?;
-        if let Some((account, grant)) = self.by_app_password(client, second.as_ref(), password)? {
+        let certain = self.accounts.directory.catch_up().await;
+        let second = self.accounts.known(username)?;
+        if let Some((account, grant)) = self.accesses.by_app_password(client, second.as_ref(), password)? {
             return Ok(Checked::Right(account, grant));
         }
-        if self.may_be_external(username)? {
+        if self.at_sources.may_be_external(username)? {
             // Boxed, or every session would have room for it.
-            return Box::pin(self.check_at_source(client, username, password, certain)).await;
+            return Box::pin(self.at_sources.check_at_source(client, username, password, certain)).await;
         }
         if standing(second.as_ref()) == standing(first.as_ref()) {
             if is_disabled {
                 return Err(AuthError::Disabled);
             }
-        } else if let Some((account, grant)) = self.verify_by(queue, second.as_ref(), password).await? {
+        } else if let Some((account, grant)) = self.hashes.verify_by(queue, second.as_ref(), password).await? {
             return Ok(Checked::Right(account, grant));
         }
         let reason = if second.is_some() { Reason::WrongPassword } else { Reason::NoAccount };

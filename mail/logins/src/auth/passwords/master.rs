@@ -40,7 +40,7 @@ impl Passwords {
         };
         let (user, grant) = self.identify(client, username, password).await?;
         match target {
-            Some(target) if !self.is_named(user.id, &self.qualified(target)?)? => {
+            Some(target) if !self.accounts.is_named(user.id, &self.qualified(target)?)? => {
                 // Boxed, or every session would have room for it.
                 Box::pin(self.act_as(client, &user, grant, target)).await
             }
@@ -51,9 +51,9 @@ impl Passwords {
     /// The account to open, if it is another, and the user. The name of an existing account is never split.
     fn split_master<'a>(&self, username: &'a str) -> Result<(Option<&'a str>, &'a str), AuthError> {
         if let Some((target, master)) = username.rsplit_once(SEPARATOR)
-            && let Some((_, row)) = self.known(&self.qualified(master)?)?
+            && let Some((_, row)) = self.accounts.known(&self.qualified(master)?)?
             && self.masters.get().contains(&row.address)
-            && self.known(&self.qualified(username)?)?.is_none()
+            && self.accounts.known(&self.qualified(username)?)?.is_none()
         {
             return Ok((Some(target), master));
         }
@@ -72,18 +72,18 @@ impl Passwords {
             Ok(None)
         };
         // The setting or either account may have changed a moment ago on another node.
-        self.catch_up().await?;
+        self.accounts.catch_up().await?;
         if !self.is_master(master.id)? {
             return refuse("not an administrator who is listed in master-user");
         }
         if matches!(grant.credential, Credential::Temporary(_)) || self.revocation(&grant).is_some() {
             return refuse("the password is temporary or revoked");
         }
-        let Some((id, row)) = self.known(&self.qualified(target)?)? else { return refuse("no such account") };
+        let Some((id, row)) = self.accounts.known(&self.qualified(target)?)? else { return refuse("no such account") };
         if !row.enabled {
             return Err(disabled(&row));
         }
-        let stored = self.shared.writer.audit(self.audit_row(client, master, id, &row.address)).await;
+        let stored = self.accounts.writer.audit(self.audit_row(client, master, id, &row.address)).await;
         stored.map_err(|error| {
             tracing::warn!(account = master.address, error, "master login refused: failed to store its audit record");
             AuthError::Unavailable
@@ -95,7 +95,7 @@ impl Passwords {
     /// Being listed is not enough: lesser roles can set the password of an ordinary account, or create one under a
     /// listed address, and would then read everybody's mail.
     pub(super) fn is_master(&self, id: AccountId) -> Result<bool, AuthError> {
-        let row = self.shared.directory.account_by_id(id).map_err(unreadable)?;
+        let row = self.accounts.directory.account_by_id(id).map_err(unreadable)?;
         Ok(row.is_some_and(|row| row.admin && self.masters.get().contains(&row.address)))
     }
 

@@ -1,8 +1,18 @@
-//! The password service: checks passwords and tokens, here or at the account's login source, and manages sessions.
-//! [`super::logins`] limits the attempts.
+//! The password service. [`Passwords`] leads a login or an owner's change through these parts:
+//!
+//! | Part | Job |
+//! |---|---|
+//! | [`Accounts`] | reads and changes the directory |
+//! | [`Hashes`] | checks and derives local passwords |
+//! | `SourceChecks` | asks PAM, LDAP and OpenID providers |
+//! | [`Accesses`] | sessions and app passwords |
+//! | [`SecondFactors`] | one-time passwords and recovery codes |
+//! | [`LastLogins`] | the day of each account's last login |
+//! | [`Logins`] | limits the attempts |
 
 mod access_tokens;
 mod accesses;
+mod accounts;
 mod bare_name;
 pub mod credential;
 mod external;
@@ -14,6 +24,7 @@ mod local;
 mod login;
 mod master;
 mod owner;
+mod page_login;
 mod presence;
 mod recent;
 mod second_factor;
@@ -25,19 +36,22 @@ mod tests;
 mod tokens;
 mod watch;
 
-pub use accesses::{Origin, PAGE, app_password};
+pub use accesses::{Accesses, Origin, PAGE, app_password};
+pub use accounts::Accounts;
 pub use credential::Grant;
 pub use hashes::derive::{DeriveError, prepared};
 pub use hashes::scram::ScramStart;
+pub use last_login::LastLogins;
 pub use link::LinkToken;
+pub use local::Hashes;
 pub use owner::{NewPassword, Owner, OwnerError, Ways};
-pub use second_factor::{LogInError, otpauth, second_factor};
+pub use second_factor::{LogInError, SecondFactors, otpauth, second_factor};
 pub use temporary::TooMany;
 pub use watch::Watch;
 
 use super::logins::Logins;
 use crate::sources::Sources;
-use cluster::runtime::Instant;
+use external::SourceChecks;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use hmac::{Hmac, KeyInit as _, Mac};
@@ -48,43 +62,29 @@ use mail_core::live::Live;
 use mail_core::metrics::Metrics;
 use model::audit::Row;
 use model::directory::DirectoryCommand;
-use model::directory::access::AccessId;
-use model::directory::row::{AccountRow, Credentials};
-use model::{AccountId, ReadError, Reply};
+use model::directory::row::AccountRow;
+use model::{AccountId, Reply};
 use parking_lot::Mutex;
 use sha2::Sha256;
-use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// The password service. Clones share it.
 #[derive(Clone)]
 pub struct Passwords {
-    shared: Arc<Shared>,
-    offers_sha1: Live<bool>,
+    pub accounts: Arc<Accounts>,
+    pub accesses: Accesses,
+    pub second_factors: Arc<SecondFactors>,
+    pub hashes: Hashes,
+    pub last_logins: Arc<LastLogins>,
+    at_sources: SourceChecks,
     masters: Live<Vec<String>>,
-    sources: Option<Arc<Sources>>,
+    shared: Arc<Shared>,
 }
 
 struct Shared {
-    directory: Directory,
     metrics: Arc<Metrics>,
     fake_salt_key: [u8; 32],
-    /// Of a password that nobody knows, checked for unknown users so that they take as long as known ones.
-    nobody: Credentials,
     logins: Logins,
-    memory_key: [u8; 32],
-    verified: Mutex<HashMap<[u8; 32], Instant>>,
-    accepted_passwords: recent::Recent<AccountId, [u8; 32]>,
-    accepted_tokens: recent::Recent<[u8; 32], Grant>,
-    /// Passwords and tokens that their sources have rejected.
-    rejected: recent::Recent<[u8; 32], ()>,
-    writer: Arc<dyn Writer>,
-    replacements: hashes::replacement::Replacements,
-    /// Accesses whose use is being noted.
-    noted: Mutex<HashSet<AccessId>>,
-    /// The time step of each account's last one-time password that was used without a quorum.
-    local_steps: Mutex<HashMap<AccountId, u64>>,
-    last_logins: Mutex<last_login::LastLogins>,
     temporary: temporary::Temporary,
     watches: watch::Watches,
 }
@@ -129,47 +129,27 @@ impl Passwords {
         metrics: Arc<Metrics>,
         writer: Arc<dyn Writer>,
     ) -> Result<Passwords, DeriveError> {
-        let shared = Shared {
-            directory,
-            metrics,
-            fake_salt_key,
-            nobody: Passwords::derive(&model::hex::encode(&ids::random::<32>()))?,
-            logins,
-            memory_key: ids::random(),
-            verified: Mutex::default(),
-            accepted_passwords: recent::Recent::new(),
-            accepted_tokens: recent::Recent::new(),
-            rejected: recent::Recent::new(),
-            writer,
-            replacements: hashes::replacement::Replacements::default(),
-            noted: Mutex::default(),
-            local_steps: Mutex::default(),
-            last_logins: Mutex::default(),
-            temporary: temporary::Temporary::new(),
-            watches: watch::Watches::default(),
-        };
-        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false.into(), masters: Live::default(), sources: None })
+        let accounts = Arc::new(Accounts { directory, writer, clock: logins.clock() });
+        let accesses = Accesses { accounts: accounts.clone(), noted: Arc::default() };
+        let second_factors =
+            SecondFactors { accounts: accounts.clone(), accesses: accesses.clone(), local_steps: Mutex::default() };
+        let (temporary, watches) = (temporary::Temporary::new(), watch::Watches::default());
+
+        Ok(Passwords {
+            accesses,
+            second_factors: Arc::new(second_factors),
+            hashes: Hashes::new(accounts.clone(), logins.clone())?,
+            last_logins: LastLogins::new(accounts.clone()),
+            at_sources: SourceChecks::new(accounts.clone(), metrics.clone()),
+            accounts,
+            masters: Live::default(),
+            shared: Arc::new(Shared { metrics, fake_salt_key, logins, temporary, watches }),
+        })
     }
 
     /// Lets linked accounts log in through their sources.
     pub fn with_sources(self, sources: Sources) -> Passwords {
-        Passwords { sources: Some(Arc::new(sources)), ..self }
-    }
-
-    /// An account, disabled ones too.
-    fn known(&self, username: &str) -> Result<Option<Known>, AuthError> {
-        self.shared.directory.account(username).map_err(unreadable)
-    }
-
-    /// The account that a login opens. The typed name is no guide: the default domain, the sources or the address may
-    /// have changed since it was checked.
-    ///
-    /// # Errors
-    /// See [`AuthError`].
-    pub fn opened_by(&self, grant: &Grant) -> Result<Account, AuthError> {
-        let row = self.shared.directory.account_by_id(grant.account).map_err(unreadable)?;
-        let row = row.ok_or(AuthError::BadCredentials)?;
-        if row.enabled { Ok(Account::of(grant.account, row)) } else { Err(disabled(&row)) }
+        Passwords { at_sources: SourceChecks { sources: Some(Arc::new(sources)), ..self.at_sources }, ..self }
     }
 
     /// How often may be tried.
@@ -177,20 +157,9 @@ impl Passwords {
         &self.shared.logins
     }
 
-    /// The account with this address, disabled or not. Proves nothing.
-    ///
-    /// # Errors
-    /// When the directory cannot be read.
-    pub fn account_by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
-        Ok(self.shared.directory.account(address)?.map(|(id, row)| Account::of(id, row)))
-    }
-
-    /// The account with this id, disabled or not.
-    ///
-    /// # Errors
-    /// When the directory cannot be read.
-    pub fn account_by_id(&self, id: AccountId) -> Result<Option<Account>, ReadError> {
-        Ok(self.shared.directory.account_by_id(id)?.map(|row| Account::of(id, row)))
+    /// Offers SCRAM-SHA-1 or does not.
+    pub fn offering_sha1(self, offers_sha1: Live<bool>) -> Passwords {
+        Passwords { hashes: Hashes { offers_sha1, ..self.hashes }, ..self }
     }
 }
 

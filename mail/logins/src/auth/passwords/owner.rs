@@ -1,7 +1,7 @@
 //! What owners change of their own account on a page: the password, sessions, app passwords, the second factor. Who changes a way
 //! into the account shows its password again: a session that somebody else got hold of must not become more than a session.
 
-use super::accesses::{Origin, Token};
+use super::accesses::Origin;
 use super::second_factor::{factor_with, step_of};
 use super::strength::{self, Weak};
 use super::{Account, AuthError, DeriveError, Passwords, app_password, keyed, prepared, unreadable};
@@ -10,7 +10,7 @@ use crate::limits::PASSKEYS_PER_ACCOUNT_MAX;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
 use model::limits::{ACCESS_NAME_BYTES_MAX, ACCESSES_PER_ACCOUNT_MAX};
-use model::{AccountId, Refusal, Reply};
+use model::{Refusal, Reply};
 use protocols_base::sasl::Password;
 
 /// How long a new secret for one-time passwords waits for the first of them; up to twice as long.
@@ -80,10 +80,10 @@ impl Passwords {
     /// # Errors
     /// `Unavailable` when the directory cannot be read.
     pub async fn ways(&self, owner: &Owner) -> Result<Ways, OwnerError> {
-        self.shared.directory.catch_up().await;
-        let has_second_factor = self.second_factor(owner.account.id)?.is_some();
+        self.accounts.directory.catch_up().await;
+        let has_second_factor = self.second_factors.second_factor(owner.account.id)?.is_some();
         let read = |rows: &dyn model::Read| access::accesses(rows, owner.account.id);
-        let mut accesses = self.shared.directory.with_rows(read).map_err(unreadable)?;
+        let mut accesses = self.accounts.directory.with_rows(read).map_err(unreadable)?;
         let now = self.shared.logins.unix_millis();
         accesses.retain(|(_, row)| row.expires_at.is_none_or(|at| now < at));
         Ok(Ways { has_second_factor, accesses })
@@ -101,8 +101,8 @@ impl Passwords {
         new: NewPassword<'_>,
         name: &str,
     ) -> Result<String, OwnerError> {
-        self.catch_up().await?;
-        if self.known(&owner.account.address)?.is_some_and(|(_, row)| row.credentials.is_external()) {
+        self.accounts.catch_up().await?;
+        if self.accounts.known(&owner.account.address)?.is_some_and(|(_, row)| row.credentials.is_external()) {
             return Err(OwnerError::ExternalPassword);
         }
         self.confirm(client, owner, present).await?;
@@ -110,13 +110,13 @@ impl Passwords {
         let NewPassword { text, revokes_app_passwords } = new;
         strength::check(&address, text)?;
         let new = prepared(text)?;
-        let credentials = self.derive_in_turn(new.clone()).await?;
+        let credentials = self.hashes.derive_in_turn(new.clone()).await?;
         let is_app_password = |_, row: &AccessRow| row.kind == AccessKind::AppPassword;
         // Before, so that a failure cannot leave the new password with the old app passwords; after, for those added in between.
         if revokes_app_passwords {
-            self.remove_accesses(owner.account.id, is_app_password).await?;
+            self.accesses.remove_accesses(owner.account.id, is_app_password).await?;
         }
-        let written = self.shared.writer.write(DirectoryCommand::SetCredentials { address, credentials }).await;
+        let written = self.accounts.writer.write(DirectoryCommand::SetCredentials { address, credentials }).await;
         match written {
             Ok(Reply::Done) => {}
             Ok(_) => return Err(AuthError::BadCredentials.into()),
@@ -125,12 +125,14 @@ impl Passwords {
                 return Err(AuthError::Unavailable.into());
             }
         }
-        if revokes_app_passwords && let Err(error) = self.remove_accesses(owner.account.id, is_app_password).await {
+        if revokes_app_passwords
+            && let Err(error) = self.accesses.remove_accesses(owner.account.id, is_app_password).await
+        {
             tracing::warn!(account = owner.account.address, %error, "concurrently added app passwords may not have been removed");
         }
-        self.keep_sha1_keys(&owner.account.address, &new).await;
+        self.hashes.keep_sha1_keys(&owner.account.address, &new).await;
         tracing::info!(account = owner.account.address, address = %client.peer, "password changed by the account owner");
-        Ok(self.open_session(owner.account.id, name, Origin::Page).await?.write())
+        Ok(self.accesses.open_session(owner.account.id, name, Origin::Page).await?.write())
     }
 
     /// Makes a password for a mail program.
@@ -146,12 +148,12 @@ impl Passwords {
     ) -> Result<(AccessId, String), OwnerError> {
         self.confirm(client, owner, present).await?;
         let (password, row) = app_password(name, Vec::new(), self.shared.logins.unix_millis());
-        let Reply::Access(id) = self.change_access(owner.account.id, AccessCommand::Add(row)).await? else {
+        let Reply::Access(id) = self.accounts.change_access(owner.account.id, AccessCommand::Add(row)).await? else {
             return Err(OwnerError::Limit);
         };
         // A new password may have revoked this session, and all app passwords, while the present one was checked.
         if !self.ways(owner).await?.accesses.iter().any(|(known, _)| *known == owner.session) {
-            self.change_access(owner.account.id, AccessCommand::Remove(id)).await?;
+            self.accounts.change_access(owner.account.id, AccessCommand::Remove(id)).await?;
             return Err(AuthError::BadCredentials.into());
         }
         Ok((id, password))
@@ -166,7 +168,7 @@ impl Passwords {
         if !ways.accesses.iter().any(|(known, row)| *known == id && row.kind == kind) {
             return Err(OwnerError::NotFound);
         }
-        match self.change_access(owner.account.id, AccessCommand::Remove(id)).await? {
+        match self.accounts.change_access(owner.account.id, AccessCommand::Remove(id)).await? {
             Reply::Refused(Refusal::NotFound) => Err(OwnerError::NotFound),
             _ => Ok(()),
         }
@@ -210,7 +212,7 @@ impl Passwords {
         };
         attempt.not_checked();
         let (factor, codes) = factor_with(secret, step);
-        self.set_second_factor(owner.account.id, factor, Some(owner.session)).await?;
+        self.second_factors.set_second_factor(owner.account.id, factor, Some(owner.session)).await?;
         tracing::info!(account = owner.account.address, address = %client.peer, "second factor enabled by the account owner");
         Ok(codes)
     }
@@ -226,7 +228,8 @@ impl Passwords {
         present: &Password,
     ) -> Result<(), OwnerError> {
         self.confirm(client, owner, present).await?;
-        if !matches!(self.change_access(owner.account.id, AccessCommand::SetFactor(None)).await?, Reply::Done) {
+        if !matches!(self.accounts.change_access(owner.account.id, AccessCommand::SetFactor(None)).await?, Reply::Done)
+        {
             return Err(AuthError::Unavailable.into());
         }
         tracing::info!(account = owner.account.address, address = %client.peer, "second factor disabled by the account owner");
@@ -247,26 +250,6 @@ impl Passwords {
         let numbers = [owner.account.id.0, owner.session.0, period].map(u64::to_be_bytes).concat();
         // RFC 4226 section 4: 160 bits.
         keyed(&self.shared.fake_salt_key, &[b"second factor", &numbers]).into_iter().take(20).collect()
-    }
-
-    /// An account that may be used.
-    ///
-    /// # Errors
-    /// See [`AuthError`].
-    pub fn enabled(&self, id: AccountId) -> Result<Account, AuthError> {
-        let row = self.shared.directory.account_by_id(id).map_err(unreadable)?.ok_or(AuthError::BadCredentials)?;
-        if row.enabled { Ok(Account::of(id, row)) } else { Err(AuthError::Disabled) }
-    }
-
-    /// Opens a session for somebody who has proven to be the owner by other means than a password; gives its token.
-    ///
-    /// # Errors
-    /// See [`AuthError`].
-    pub(crate) async fn open_proven(&self, id: AccountId, name: &str, origin: Origin) -> Result<Token, AuthError> {
-        // Disabled a moment ago on another node?
-        self.catch_up().await?;
-        let account = self.enabled(id)?;
-        self.open_session(account.id, name, origin).await
     }
 
     /// A secret of the cluster for another purpose than that of the one it is made from.

@@ -2,16 +2,17 @@
 //! ask for one; programs use app passwords then.
 
 use super::generated::{self, typed};
-use super::{AuthError, Grant, Origin, Passwords, unreadable};
-use crate::auth::logins::{Attempt, Client, Reason};
-use futures::future::BoxFuture;
+use super::{Accesses, Accounts, AuthError, credential, unreadable};
+use crate::auth::logins::{Attempt, Reason};
 use hmac::{Hmac, KeyInit as _, Mac};
 use mail_core::ids;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::{AccountId, Reply, UnixMillis};
-use protocols_base::sasl::Password;
+use parking_lot::Mutex;
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
+use std::collections::HashMap;
+use std::sync::Arc;
 
 /// RFC 6238 section 5.2 recommends it.
 const STEP_MILLIS: u64 = 30_000;
@@ -39,58 +40,35 @@ pub enum LogInError {
     WrongCode,
 }
 
-impl Passwords {
-    /// Opens a session for a page: checks the password, and the one-time password if the account has a second factor. Gives the
-    /// session's token. `name` says what opened it.
-    ///
-    /// # Errors
-    /// See [`LogInError`].
-    pub fn log_in<'a>(
-        &'a self,
-        client: &'a Client,
-        username: &'a str,
-        password: &'a Password,
-        code: Option<&'a str>,
-        name: &'a str,
-        origin: Origin,
-    ) -> BoxFuture<'a, Result<String, LogInError>> {
-        Box::pin(async move {
-            let username = &*self.qualified(username)?;
-            let (attempt, account, grant) = self.attempt(client, username, password).await?;
-            // A second factor may have been set a moment ago on another node.
-            if !self.shared.directory.catch_up().await {
-                attempt.not_checked();
-                return Err(AuthError::Unavailable.into());
-            }
-            let factor = self.second_factor(account.id);
-            let checked = match (&factor, code) {
-                (Err(error), _) => Err((*error).into()),
-                (Ok(None), _) => Ok(()),
-                (Ok(Some(_)), None) => Err(LogInError::CodeNeeded),
-                (Ok(Some(factor)), Some(code)) => self.use_up(account.id, factor, code).await,
-            };
-            conclude(attempt, username, checked).await?;
-            let token = self.open_session(account.id, name, origin).await?;
-            // A new password or second factor ends the sessions that exist; this one may have been added just after that.
-            if let Err(error) = self.check_unchanged(&grant, factor?).await {
-                self.end_session(account.id, token.id).await?;
-                return Err(error);
-            }
-            Ok(token.write())
-        })
+/// Sets second factors, and uses up their codes.
+pub struct SecondFactors {
+    pub(super) accounts: Arc<Accounts>,
+    pub(super) accesses: Accesses,
+    /// The time step of each account's last one-time password that was used without a quorum.
+    pub(super) local_steps: Mutex<HashMap<AccountId, u64>>,
+}
+
+impl SecondFactors {
+    /// The account's own password is not for programs when it has a second factor.
+    pub(super) fn for_programs(&self, account: AccountId) -> Result<(), AuthError> {
+        if self.second_factor(account)?.is_some() { Err(AuthError::AppPassword) } else { Ok(()) }
     }
 
-    /// Fails unless the account still has the password and the second factor with which a page has logged in.
-    async fn check_unchanged(&self, grant: &Grant, factor: Option<SecondFactor>) -> Result<(), LogInError> {
-        self.catch_up().await?;
-        let row = self.shared.directory.account_by_id(grant.account).map_err(unreadable)?;
-        if row.is_none_or(|row| Grant::by_password(grant.account, &row) != *grant) {
-            return Err(AuthError::BadCredentials.into());
-        }
-        match self.second_factor(grant.account)? {
-            Some(current) if factor.is_none_or(|shown| shown.secret != current.secret) => Err(LogInError::CodeNeeded),
-            _ => Ok(()),
-        }
+    /// Without a quorum. Recovery codes are refused.
+    pub(super) fn use_up_locally(&self, account: AccountId, code: Option<&str>) -> Result<(), LogInError> {
+        let Some(factor) = self.second_factor(account)? else { return Ok(()) };
+        let step = step_of(&factor.secret, code.ok_or(LogInError::CodeNeeded)?, self.accounts.clock.now());
+        let mut steps = self.local_steps.lock();
+        let last = steps.entry(account).or_default();
+        *last = step.filter(|step| *step > factor.last_step.max(*last)).ok_or(LogInError::WrongCode)?;
+        Ok(())
+    }
+
+    /// Secret bytes that change with the account's password and second factor.
+    pub fn fingerprint(&self, id: AccountId) -> Result<Vec<u8>, AuthError> {
+        let row = self.accounts.directory.account_by_id(id).map_err(unreadable)?.ok_or(AuthError::BadCredentials)?;
+        let secret = self.second_factor(id)?.map(|factor| factor.secret).unwrap_or_default();
+        Ok([&id.0.to_be_bytes()[..], credential::of_password(&row).as_bytes(), &secret].concat())
     }
 
     /// Puts a second factor in force and ends all sessions but `kept`.
@@ -105,12 +83,12 @@ impl Passwords {
     ) -> Result<(), AuthError> {
         let is_other_session = |id, row: &AccessRow| row.kind == AccessKind::Session && Some(id) != kept;
         // Before, so that a crash cannot leave the factor with the old sessions; after, for those opened in between.
-        self.remove_accesses(account, is_other_session).await?;
-        if !matches!(self.change_access(account, AccessCommand::SetFactor(Some(factor))).await?, Reply::Done) {
+        self.accesses.remove_accesses(account, is_other_session).await?;
+        if !matches!(self.accounts.change_access(account, AccessCommand::SetFactor(Some(factor))).await?, Reply::Done) {
             return Err(AuthError::Unavailable);
         }
         // No error from here on: the owner needs the recovery codes.
-        if let Err(error) = self.remove_accesses(account, is_other_session).await {
+        if let Err(error) = self.accesses.remove_accesses(account, is_other_session).await {
             tracing::warn!(account = account.0, %error, "sessions opened while enabling the second factor may not have been revoked");
         }
         Ok(())
@@ -118,16 +96,16 @@ impl Passwords {
 
     /// The second factor of an account, if it has one.
     pub(crate) fn second_factor(&self, account: AccountId) -> Result<Option<SecondFactor>, AuthError> {
-        self.shared.directory.with_rows(|rows| access::second_factor(rows, account)).map_err(unreadable)
+        self.accounts.directory.with_rows(|rows| access::second_factor(rows, account)).map_err(unreadable)
     }
 
     /// The directory decides: no code is good twice, whichever nodes it is sent to.
     pub(super) async fn use_up(&self, account: AccountId, factor: &SecondFactor, code: &str) -> Result<(), LogInError> {
-        let command = match step_of(&factor.secret, code, self.shared.logins.unix_millis()) {
+        let command = match step_of(&factor.secret, code, self.accounts.clock.now()) {
             Some(step) => AccessCommand::UseStep(step),
             None => AccessCommand::UseRecovery(typed(code, RECOVERY_LETTERS).map(hash).ok_or(LogInError::WrongCode)?),
         };
-        match self.change_access(account, command).await? {
+        match self.accounts.change_access(account, command).await? {
             Reply::Done => Ok(()),
             _ => Err(LogInError::WrongCode),
         }

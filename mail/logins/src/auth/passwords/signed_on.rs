@@ -13,11 +13,11 @@ impl Passwords {
         fingerprint: &[u8],
         agent: &str,
     ) -> Result<String, AuthError> {
-        let token = self.open_proven(id, agent, Origin::Page).await?;
+        let token = self.accesses.open_proven(id, agent, Origin::Page).await?;
         // A new second factor ends the sessions that exist; this one may have been added just after that.
-        self.catch_up().await?;
-        if self.fingerprint(id)? != fingerprint {
-            self.end_session(id, token.id).await?;
+        self.accounts.catch_up().await?;
+        if self.second_factors.fingerprint(id)? != fingerprint {
+            self.accesses.end_session(id, token.id).await?;
             return Err(AuthError::Unavailable);
         }
         Ok(token.write())

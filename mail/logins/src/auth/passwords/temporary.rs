@@ -99,6 +99,6 @@ impl Passwords {
     }
 
     fn last_leave(&self, account: AccountId) -> Result<Option<String>, ReadError> {
-        self.shared.directory.setting(&departure::last_leave(account))
+        self.accounts.directory.setting(&departure::last_leave(account))
     }
 }

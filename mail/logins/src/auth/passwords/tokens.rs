@@ -21,14 +21,14 @@ impl Passwords {
             self.shared.metrics.logins.increment();
             return Ok(found);
         }
-        let providers = self.providers_for(Some(username), token.as_str()).await?;
+        let providers = self.at_sources.providers_for(Some(username), token.as_str()).await?;
         if !providers.is_empty() {
             // Boxed, or every session would have room for it.
             return Box::pin(self.by_access_token(client, providers, Some(username), token)).await;
         }
         let attempt = self.shared.logins.begin(client, username).await.map_err(|Refused| AuthError::Unavailable)?;
         // It may have been made a moment ago on another node, which a minority cannot know (I10).
-        let certain = self.shared.directory.catch_up().await;
+        let certain = self.accounts.directory.catch_up().await;
         match self.owner_of(client, username, token) {
             Ok(Some(found)) => {
                 attempt.succeeded(username);
@@ -51,11 +51,11 @@ impl Passwords {
         username: &str,
         token: &Password,
     ) -> Result<Option<(Account, Grant)>, AuthError> {
-        let known = self.known(username)?;
-        if let Some(found) = self.by_app_password(client, known.as_ref(), token)? {
+        let known = self.accounts.known(username)?;
+        if let Some(found) = self.accesses.by_app_password(client, known.as_ref(), token)? {
             return Ok(Some(found));
         }
         let (Some((id, _)), Some(token)) = (known, Token::read(token.as_str())) else { return Ok(None) };
-        Ok(self.holder(&token)?.filter(|(account, _)| account.id == id))
+        Ok(self.accesses.holder(&token)?.filter(|(account, _)| account.id == id))
     }
 }

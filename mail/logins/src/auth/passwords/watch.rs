@@ -74,7 +74,7 @@ impl Passwords {
     /// cannot be read.
     pub fn revocation(&self, grant: &Grant) -> Option<Revocation> {
         let now = self.shared.logins.unix_millis();
-        let read = self.shared.directory.with_rows(|rows| grant.revocation(rows, now));
+        let read = self.accounts.directory.with_rows(|rows| grant.revocation(rows, now));
         let found = read.inspect_err(|error| tracing::debug!(%error, "the directory cannot be read")).ok().flatten();
         let reason = found.or_else(|| match &grant.credential {
             Credential::Temporary(serial) if !self.has_temporary(grant.account, *serial) => {
@@ -118,13 +118,13 @@ impl Passwords {
                 let Some(row) = view::account(rows, id)?.filter(|row| row.enabled) else { return Ok(None) };
                 Ok(credential::is_valid(rows, (id, &row), name, now)?.then(|| Account::of(id, row)))
             };
-            self.shared.directory.with_rows(read).map_err(unreadable)
+            self.accounts.directory.with_rows(read).map_err(unreadable)
         };
         if let Some(account) = find()? {
             return Ok(account);
         }
         // The credential may have been made a moment ago on another node.
-        let certain = self.shared.directory.catch_up().await;
+        let certain = self.accounts.directory.catch_up().await;
         find()?.ok_or(if certain { AuthError::BadCredentials } else { AuthError::Unavailable })
     }
 }

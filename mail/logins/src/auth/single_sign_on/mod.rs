@@ -143,9 +143,9 @@ impl SingleSignOn {
     }
 
     async fn open_session(&self, browser: &Browser, id: AccountId, code: Option<&str>) -> Result<Outcome> {
-        let account = self.passwords.enabled(id)?;
-        let fingerprint = self.passwords.fingerprint(id)?;
-        if self.passwords.second_factor(id)?.is_some() {
+        let account = self.passwords.accounts.enabled(id)?;
+        let fingerprint = self.passwords.second_factors.fingerprint(id)?;
+        if self.passwords.second_factors.second_factor(id)?.is_some() {
             let code = code.ok_or(LoginError::CodeNeeded)?;
             self.passwords.confirm_by_code(&client(browser), &account, code).await.map_err(LoginError::from)?;
         }
@@ -156,7 +156,7 @@ impl SingleSignOn {
 
     async fn owner(&self, browser: &Browser) -> Result<Owner> {
         let token = browser.session.as_deref().ok_or(SignOnError::Expired)?;
-        let (account, grant) = self.passwords.resume(token).await?;
+        let (account, grant) = self.passwords.accesses.resume(token).await?;
         let session = grant.session().filter(|_| !grant.is_bearer()).ok_or(SignOnError::Expired)?;
         Ok(Owner { account, session })
     }

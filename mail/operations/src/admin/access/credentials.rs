@@ -71,7 +71,7 @@ async fn set_second_factor(admin: &Admin, name: &str) -> Result<SecondFactorItem
     let (factor, recovery_codes) = second_factor();
     let secret = BASE32_NOPAD.encode(&factor.secret);
     let uri = otpauth(&admin.services.hostname, &owner.address, &secret);
-    let set = admin.services.passwords.set_second_factor(owner.id, factor, None).await;
+    let set = admin.services.passwords.second_factors.set_second_factor(owner.id, factor, None).await;
     set.map_err(|_| AdminError::unavailable("the directory cannot be updated right now"))?;
     Ok(SecondFactorItem { uri, secret, recovery_codes })
 }

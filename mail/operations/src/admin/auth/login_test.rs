@@ -88,7 +88,7 @@ impl Test<'_> {
             self.note_conflict(&source, account).await?;
         }
         let Some(password) = self.password else { return Ok(LoginOutcome::Possible) };
-        match self.admin.services.passwords.is_local_password(row, password).await {
+        match self.admin.services.passwords.hashes.is_local_password(row, password).await {
             Ok(true) => self.steps.passed("password", "matches the local password"),
             Ok(false) => return self.reject("password", "does not match the local password"),
             Err(_) => return Err(self.steps.failed("password", Unavailable("the node is too busy".to_owned()))),

@@ -328,6 +328,7 @@ async fn account(passwords: &Passwords, new: Checked, shard: GroupId) -> Result<
     let credentials = match secret {
         Secret::Hash(hash) => Credentials::foreign(hash),
         Secret::Password(password) => passwords
+            .hashes
             .derive_in_turn(password)
             .await
             .map_err(|error| AdminError::unavailable(format!("{address}: {error}")))?,

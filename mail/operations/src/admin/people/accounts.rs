@@ -19,7 +19,8 @@ use mail_core::accounts::Account;
 use mail_core::health::fault_tolerance::some_of;
 use mail_core::history::summary::DAY_MS;
 use mail_core::time::rfc3339;
-use mail_logins::auth::passwords::{Passwords, TooMany, generated};
+use mail_logins::auth::passwords::Hashes;
+use mail_logins::auth::passwords::{TooMany, generated};
 use model::directory::import::NewAccount;
 use model::directory::inventory::{Disable, Holding};
 use model::directory::links::Standing;
@@ -115,7 +116,7 @@ pub(in crate::admin) async fn set_password(
 async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>) {
     let password = password.filter(|_| !admin.is_rehearsal());
     if let Some(password) = password.and_then(|password| protocols_base::sasl::prepare_password(password).ok()) {
-        admin.services.passwords.keep_sha1_keys(address, &password).await;
+        admin.services.passwords.hashes.keep_sha1_keys(address, &password).await;
     }
 }
 
@@ -283,7 +284,7 @@ async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>
     let Some(password) = password.or_else(|| generated.clone()) else {
         return Err(AdminError::refused("a password is required"));
     };
-    let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
+    let derived = cluster::runtime::blocking(move || Hashes::derive(&password)).await;
     let derived = derived.map_err(transient)?;
     Ok((derived.map_err(|error| AdminError::refused(error.to_string()))?, generated))
 }

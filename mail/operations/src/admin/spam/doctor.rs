@@ -12,7 +12,7 @@ pub async fn spam_findings(admin: &Admin) -> Vec<Finding> {
     if filter.is_on() && admin.services.directory.catch_up().await {
         for trap in &values.spam_traps {
             let Ok(address) = trap.parse() else { continue };
-            if !filter.is_trap(&address).await {
+            if !filter.learner.is_trap(&address).await {
                 let text = format!("the trap {trap} has no effect, because it is in use or not local");
                 findings.push(Severity::Warning.finding("spam", text, "set spam-trap to unused local addresses"));
             }

@@ -14,7 +14,8 @@ use model::{Read, ReadError};
 /// Returns the sender, normalised.
 pub async fn set(admin: &Admin, scope: &SpamScope, sender: &str, list: Option<SpamList>) -> Result<String, AdminError> {
     let listing = list.map(|list| if list == SpamList::Allow { Listing::Allow } else { Listing::Block });
-    admin.services.spam.set_list_entry(resolve(admin, scope)?, sender, listing).await.map_err(|error| match error {
+    admin.services.spam.lists.set_list_entry(resolve(admin, scope)?, sender, listing).await.map_err(|error| match error
+    {
         ListError::Refused(reason) => AdminError::refused(reason),
         ListError::Unavailable(reason) => AdminError::unavailable(reason),
     })

@@ -39,7 +39,7 @@ execute! { admin: Admin, caller: Caller;
     SpamTestDnsLists => dns_lists::test(admin.refreshed().await).await,
     SpamRescue { account, message } => rescue(upgraded(admin).await?, &account, &message).await,
     SpamHeld => {
-        let held = admin.refreshed().await.services.spam.held_accounts();
+        let held = admin.refreshed().await.services.spam.holds.held_accounts();
         Ok(held.map_err(unreadable)?.iter().map(hold).collect())
     },
     SpamRelease { account, discard } => release(upgraded(admin).await?, &account, discard).await,
@@ -61,7 +61,7 @@ async fn resolver(admin: &Admin) -> Result<Box<dyn Resolver>, AdminError> {
 
 async fn test(admin: &Admin, message: SpamMessage, account: Option<AccountId>) -> Result<SpamVerdict, AdminError> {
     let dns = resolver(admin).await?;
-    let verdict = admin.services.spam.explain(message.into_bytes(), account, &*dns).await;
+    let verdict = admin.services.spam.judge.explain(message.into_bytes(), account, &*dns).await;
     let verdict = verdict.map_err(|error| AdminError::unavailable(format!("the spam filter failed: {error}")))?;
     let reasons = verdict.reasons.iter().map(|reason| SpamReason {
         name: reason.name().into_owned(),
@@ -80,7 +80,7 @@ fn hold(held: &HeldAccount) -> SpamHold {
 async fn release(admin: &Admin, name: &str, discard: bool) -> Result<SpamReleased, AdminError> {
     let (account, _) = accounts::existing(admin, name)?;
     let messages =
-        admin.services.spam.release(account, if discard { HeldMail::Discard } else { HeldMail::Send }).await?;
+        admin.services.spam.holds.release(account, if discard { HeldMail::Discard } else { HeldMail::Send }).await?;
     let not_held = || AdminError::not_found(format!("{name}: its mail is not held")).remedy("see: mailnode spam held");
     messages.map(|messages| SpamReleased { messages }).ok_or_else(not_held)
 }

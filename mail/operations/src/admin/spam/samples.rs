@@ -10,7 +10,7 @@ use model::directory::spam::{Label, pools};
 use std::collections::BTreeSet;
 
 pub async fn learn_account(admin: &Admin, name: &str) -> Result<SpamLearned, AdminError> {
-    let counts = admin.services.spam.learn_folders(&accounts::owner(admin, name)?).await.map_err(failed)?;
+    let counts = admin.services.spam.learner.learn_folders(&accounts::owner(admin, name)?).await.map_err(failed)?;
     Ok(SpamLearned { folders: Some(counts.folders), correspondents: Some(counts.correspondents), ..learned(counts) })
 }
 
@@ -22,12 +22,12 @@ pub async fn learn(
 ) -> Result<SpamLearned, AdminError> {
     let (label, mut counts) = (if label == SpamLabel::Spam { Label::Spam } else { Label::Ham }, Counts::default());
     for message in messages {
-        match admin.services.spam.learn_message(account, message.into_bytes(), label).await {
+        match admin.services.spam.learner.learn_message(account, message.into_bytes(), label).await {
             Err(LearnError::NotAMessage) => counts.unreadable += 1,
             outcome => counts += outcome.map_err(failed)?,
         }
     }
-    admin.services.spam.caught_up().await.map_err(|error| unavailable(&error))?;
+    admin.services.spam.samples.caught_up().await.map_err(|error| unavailable(&error))?;
     Ok(learned(counts))
 }
 
@@ -38,12 +38,12 @@ pub async fn unlearn(
 ) -> Result<SpamForgotten, AdminError> {
     let mut samples = 0;
     for message in messages {
-        match admin.services.spam.forget_message(account, message.into_bytes()).await {
+        match admin.services.spam.learner.forget_message(account, message.into_bytes()).await {
             Err(LearnError::NotAMessage) => {}
             outcome => samples += u64::from(outcome.map_err(failed)?),
         }
     }
-    admin.services.spam.caught_up().await.map_err(|error| unavailable(&error))?;
+    admin.services.spam.samples.caught_up().await.map_err(|error| unavailable(&error))?;
     Ok(SpamForgotten { samples })
 }
 
@@ -55,9 +55,9 @@ pub async fn forget(admin: &Admin, account: Option<AccountId>) -> Result<SpamFor
     };
     let (filter, mut samples) = (&admin.services.spam, 0);
     for owner in owners {
-        samples += filter.forget_owner(owner).await.map_err(|error| unavailable(&error))?;
+        samples += filter.samples.forget_owner(owner).await.map_err(|error| unavailable(&error))?;
     }
-    filter.caught_up().await.map_err(|error| unavailable(&error))?;
+    filter.samples.caught_up().await.map_err(|error| unavailable(&error))?;
     Ok(SpamForgotten { samples })
 }
 

@@ -15,18 +15,18 @@ use std::collections::BTreeMap;
 pub async fn report(admin: &Admin) -> Result<SpamStatus, AdminError> {
     let (filter, peers) = (&admin.services.spam, Peers::all(admin).await?);
     let (model, day, month) = futures::join!(
-        filter.caught_up(),
+        filter.samples.caught_up(),
         history::rings(&peers, HistorySpan::Day),
         history::rings(&peers, HistorySpan::Month),
     );
-    let (model, now) = (model.unwrap_or_else(|_| filter.model()), admin.services.clock.now());
+    let (model, now) = (model.unwrap_or_else(|_| filter.samples.model()), admin.services.clock.now());
     let weeks = spam_weeks(now, &month);
     let (day, month) = (merge(HistorySpan::Day, now, &day), merge(HistorySpan::Month, now, &month));
     let (origins, distrusted) = (admin.read_directory(origins).await?, model.distrusted());
     let distrusted = admin.read_directory(move |rows| addresses(rows, &distrusted)).await?;
     Ok(SpamStatus {
         enabled: filter.is_on(),
-        threshold: filter.threshold().as_f64(),
+        threshold: filter.node.threshold().as_f64(),
         ready: model.is_ready(),
         samples_needed: spam::limits::SAMPLES_MIN as u64,
         spam_lacking: Some(model.lacking(spam::Label::Spam)),

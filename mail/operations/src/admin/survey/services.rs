@@ -38,7 +38,7 @@ pub(super) async fn check(admin: &Admin, depth: Depth) -> (Findings, Figures) {
         bounded(cluster, read_queue(admin, depth)),
         bounded(cluster, async { Ok(services.local_node.damage().await) }),
         bounded(cluster, blocking(move || sync_problems(&sources))),
-        bounded(cluster, blocking(move || spam.held_accounts())),
+        bounded(cluster, blocking(move || spam.holds.held_accounts())),
         bounded(cluster, blocking(move || Ok(local_node.open_alerts()))),
         bounded(cluster, dead_archives(admin)),
         bounded(cluster, directory::check(admin, depth)),

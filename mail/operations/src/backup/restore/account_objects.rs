@@ -11,7 +11,8 @@ use mail_core::accounts::Account;
 use mail_core::quota::cap_refusal;
 use mail_flow::undelete::ActingObject;
 use mail_flow::undelete::other_person::{SCRIPTS_ARE_INACTIVE, for_other_person, left_out};
-use mail_logins::auth::passwords::{Passwords, generated};
+use mail_logins::auth::passwords::Hashes;
+use mail_logins::auth::passwords::generated;
 use mail_logins::sources::sync::is_withheld;
 use mail_mailbox::import::first_folders::adoption;
 use model::directory::caps::Room;
@@ -34,7 +35,7 @@ pub fn recreate(
 ) -> Result<(Account, Option<String>)> {
     let AccountRow { address, name, shard, admin, enabled, .. } = owner.row.clone();
     let password = (!end.row.credentials.is_external()).then(generated::password);
-    let derived = password.as_deref().map(Passwords::derive).transpose();
+    let derived = password.as_deref().map(Hashes::derive).transpose();
     let derived = derived.map_err(|error| BackupError::Unavailable(error.to_string()))?;
     let credentials = derived.unwrap_or_else(|| end.row.credentials.clone());
     if is_withheld(&live.read(GroupId::DIRECTORY)?, &address)? {

@@ -352,7 +352,8 @@ impl Driver {
         if self.needs_app_password {
             return Err(AuthError::AppPassword);
         }
-        let address = self.passwords.opened_by(self.grant.as_deref().ok_or(AuthError::BadCredentials)?)?.address;
+        let address =
+            self.passwords.accounts.opened_by(self.grant.as_deref().ok_or(AuthError::BadCredentials)?)?.address;
         if authzid.take().is_some_and(|other| self.passwords.login_name(&other) != login_name(&address)) {
             return Err(AuthError::BadCredentials);
         }
@@ -367,7 +368,7 @@ impl Driver {
         }
         if let Some(grant) = self.grant.take() {
             self.context.permit.end_with(self.passwords.watch(&grant));
-            self.passwords.note_login(&grant);
+            self.passwords.last_logins.note(&grant);
         }
         let account = login_name(address);
         if let Some(client) = self.machine.client_id() {

@@ -55,7 +55,7 @@ impl Imap {
             insecure_login: connection.is_private(),
             scram: self.passwords.offers_scram(),
             channel_binding: connection.channel_binding(),
-            scram_sha1: self.passwords.offers_sha1(),
+            scram_sha1: self.passwords.hashes.offers_sha1(),
             compress: true,
             append_bytes_max: self.mailboxes.message_bytes_max(),
             jmap_session: self.jmap_session.as_deref().map(str::to_owned),

@@ -1,7 +1,7 @@
 //! Derives what the directory stores of a password: an Argon2 hash and SCRAM keys.
 
 use crate::auth::logins::Queue;
-use crate::auth::passwords::Passwords;
+use crate::auth::passwords::Hashes;
 use crate::limits::{ARGON2_LANES, ARGON2_MEMORY_KIB, ARGON2_PASSES};
 use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
@@ -22,7 +22,7 @@ pub enum DeriveError {
     Hash,
 }
 
-impl Passwords {
+impl Hashes {
     /// What is kept of a password. Takes a processor for tens of milliseconds: not for async workers.
     ///
     /// # Errors
@@ -45,7 +45,7 @@ impl Passwords {
         password: Password,
         salt_prefix: &'static [u8],
     ) -> Result<Credentials, DeriveError> {
-        let _turn = self.shared.logins.turns().take(Queue::Own).await.ok_or(DeriveError::Hash)?;
+        let _turn = self.logins.turns().take(Queue::Own).await.ok_or(DeriveError::Hash)?;
         let derived = blocking(move || Self::derive_prepared(&password, salt_prefix)).await;
         derived.map_err(|_| DeriveError::Hash)?
     }

@@ -22,7 +22,7 @@ impl Passwords {
     /// False while any login source exists: clients choose the strongest mechanism before they name the user, and many
     /// try no other.
     pub fn offers_scram(&self) -> bool {
-        self.sources.as_ref().is_none_or(|sources| sources.all().is_ok_and(|all| all.is_empty()))
+        self.at_sources.sources.as_ref().is_none_or(|sources| sources.all().is_ok_and(|all| all.is_empty()))
     }
 
     /// The SCRAM keys of an account for the client's mechanism. One whose hash came from another server has none: SCRAM works after its first
@@ -34,8 +34,8 @@ impl Passwords {
         let (typed, username) = (username, &*self.qualified(username)?);
         let attempt = self.shared.logins.begin(client, username).await.map_err(|Refused| AuthError::Unavailable)?;
         // For known and unknown users alike, so that timing reveals nothing. A minority uses its local replica.
-        self.shared.directory.catch_up().await;
-        let known = match self.known(username) {
+        self.accounts.directory.catch_up().await;
+        let known = match self.accounts.known(username) {
             Ok(known) => known,
             Err(error) => {
                 attempt.not_checked();
@@ -44,13 +44,13 @@ impl Passwords {
         };
         let denied = match &known {
             Some((_, row)) if !row.enabled => Some(AuthError::Disabled),
-            Some((id, _)) => self.for_programs(*id).err(),
+            Some((id, _)) => self.second_factors.for_programs(*id).err(),
             None => None,
         };
         let grant = known.as_ref().map(|(id, row)| Grant::by_password(*id, row));
         let keys = known.filter(|(_, row)| !row.credentials.is_foreign()).and_then(|(id, row)| {
             if client.mechanism.is_sha1() {
-                return self.sha1_keys(id, row.credentials.scram);
+                return self.hashes.sha1_keys(id, row.credentials.scram);
             }
             let KeptKeys { salt, iterations, stored_key, server_key } = row.credentials.scram;
             Some(ScramKeys { salt, iterations, stored_key, server_key })
@@ -76,7 +76,7 @@ impl Passwords {
     /// # Errors
     /// See [`AuthError`].
     pub fn proven(&self, username: &str) -> Result<Account, AuthError> {
-        let (id, row) = self.known(&self.qualified(username)?)?.ok_or(AuthError::BadCredentials)?;
+        let (id, row) = self.accounts.known(&self.qualified(username)?)?.ok_or(AuthError::BadCredentials)?;
         if row.enabled { Ok(Account::of(id, row)) } else { Err(disabled(&row)) }
     }
 }

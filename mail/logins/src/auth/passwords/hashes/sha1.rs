@@ -2,22 +2,16 @@
 //! one. What does not succeed is tried again at the next such login.
 
 use crate::auth::logins::Queue;
-use crate::auth::passwords::Passwords;
+use crate::auth::passwords::Hashes;
 use crate::auth::passwords::local::fits_scram;
 use cluster::runtime::{blocking, spawn};
-use mail_core::live::Live;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, Sha1Keys};
 use model::directory::row::ScramKeys as KeptKeys;
 use model::{AccountId, ReadError};
 use protocols_base::sasl::{Password, ScramKeys};
 
-impl Passwords {
-    /// Offers SCRAM-SHA-1 or does not.
-    pub fn offering_sha1(self, offers_sha1: Live<bool>) -> Passwords {
-        Passwords { offers_sha1, ..self }
-    }
-
+impl Hashes {
     /// Whether SCRAM-SHA-1 is offered.
     pub fn offers_sha1(&self) -> bool {
         self.offers_sha1.get()
@@ -39,8 +33,8 @@ impl Passwords {
         password: &Password,
     ) {
         if self.offers_sha1.get() && matches!(self.kept_sha1_keys(account), Ok(None)) {
-            let (passwords, address, password) = (self.clone(), address.to_owned(), password.clone());
-            spawn(async move { passwords.keep_sha1_keys(&address, &password).await });
+            let (hashes, address, password) = (self.clone(), address.to_owned(), password.clone());
+            spawn(async move { hashes.keep_sha1_keys(&address, &password).await });
         }
     }
 
@@ -52,19 +46,19 @@ impl Passwords {
     }
 
     fn kept_sha1_keys(&self, account: AccountId) -> Result<Option<Sha1Keys>, ReadError> {
-        self.shared.directory.with_rows(|rows| access::sha1_keys(rows, account))
+        self.accounts.directory.with_rows(|rows| access::sha1_keys(rows, account))
     }
 
     async fn write_sha1_keys(&self, address: &str, password: Password) -> Result<(), String> {
-        let known = self.shared.directory.account(address).map_err(|error| error.to_string())?;
+        let known = self.accounts.directory.account(address).map_err(|error| error.to_string())?;
         let Some((account, row)) = known else { return Ok(()) };
-        let turn = self.shared.logins.turns().take(Queue::Own).await.ok_or("too many pending password operations")?;
+        let turn = self.logins.turns().take(Queue::Own).await.ok_or("too many pending password operations")?;
         let keys = blocking(move || derive(&password, row.credentials.scram)).await;
         drop(turn);
         let Some(keys) = keys.map_err(|error| error.to_string())? else { return Ok(()) };
         let command = DirectoryCommand::Access { account, command: AccessCommand::SetSha1Keys(keys) };
         // A refusal means that the password has changed meanwhile.
-        self.shared.writer.write(command).await.map(drop)
+        self.accounts.writer.write(command).await.map(drop)
     }
 }
 
@@ -86,7 +80,7 @@ mod tests {
 
     #[test]
     fn a_password_that_is_no_longer_that_of_the_account_gets_no_keys() {
-        let kept = Passwords::derive("the new one").unwrap().scram;
+        let kept = Hashes::derive("the new one").unwrap().scram;
         assert!(derive(&Password::new("the old one".into()), kept.clone()).is_none());
         assert!(derive(&Password::new("the new one".into()), kept).is_some());
     }

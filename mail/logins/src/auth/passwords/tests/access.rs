@@ -27,16 +27,16 @@ async fn a_session_is_honoured_by_every_node_until_it_ends() {
     let nodes = [passwords_over(&rows, rows.clone()), passwords_over(&rows, rows.clone())];
     let [one, other] = &nodes;
     let token = one.log_in(&page(), ANN, &password(SECRET), None, "a browser", Origin::Page).await.unwrap();
-    let (account, grant) = other.resume(&token).await.unwrap();
+    let (account, grant) = other.accesses.resume(&token).await.unwrap();
     assert_eq!(account.address, ANN);
     let mut changed = token.clone().into_bytes();
     changed[40] = if changed[40] == b'A' { b'B' } else { b'A' };
     for wrong in ["", "x", &String::from_utf8(changed).unwrap()] {
-        assert_eq!(one.resume(wrong).await, Err(AuthError::BadCredentials));
+        assert_eq!(one.accesses.resume(wrong).await, Err(AuthError::BadCredentials));
     }
     assert_eq!(one.revocation(&grant), None);
-    other.end_session(account.id, grant.session().unwrap()).await.unwrap();
-    assert_eq!(one.resume(&token).await, Err(AuthError::BadCredentials));
+    other.accesses.end_session(account.id, grant.session().unwrap()).await.unwrap();
+    assert_eq!(one.accesses.resume(&token).await, Err(AuthError::BadCredentials));
     assert_eq!(one.revocation(&grant), Some(protocols_base::sasl::Revocation::SessionEnded));
 }
 
@@ -47,10 +47,10 @@ async fn a_new_password_ends_sessions_and_a_wrong_one_opens_none() {
     let wrong = passwords.log_in(&page(), ANN, &password("wrong"), None, "", Origin::Page).await;
     assert_eq!(wrong, Err(LogInError::Auth(AuthError::BadCredentials)));
     let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "", Origin::Page).await.unwrap();
-    let credentials = Passwords::derive("changed").unwrap();
+    let credentials = Hashes::derive("changed").unwrap();
     let command = DirectoryCommand::SetCredentials { address: ANN.into(), credentials };
     apply(&mut *rows.0.lock(), 2, &command, &mut Outcome::default()).unwrap();
-    assert_eq!(passwords.resume(&token).await, Err(AuthError::BadCredentials));
+    assert_eq!(passwords.accesses.resume(&token).await, Err(AuthError::BadCredentials));
 }
 
 #[tokio::test(start_paused = true)]
@@ -65,7 +65,7 @@ async fn an_app_password_opens_its_protocols_and_no_page() {
     assert_eq!(passwords.verify(&submission, ANN, &typed).await, Err(AuthError::BadCredentials));
     let opened = passwords.log_in(&page(), ANN, &typed, None, "", Origin::Page).await;
     assert_eq!(opened, Err(LogInError::Auth(AuthError::BadCredentials)));
-    while !passwords.shared.noted.lock().is_empty() {
+    while !passwords.accesses.noted.lock().is_empty() {
         tokio::time::sleep(std::time::Duration::from_millis(5)).await;
     }
     let all = accesses(&*rows.0.lock(), AccountId(1)).unwrap();
@@ -89,8 +89,8 @@ async fn tokens_of_sessions_and_app_passwords_log_mail_programs_in_and_the_passw
     assert_eq!(other.verify(&submission, ANN, &password(&app)).await, Err(AuthError::BadCredentials));
     assert_eq!(other.verify(&program, ANN, &password(SECRET)).await, Err(AuthError::BadCredentials));
     assert_eq!(other.verify(&program, "bob@example.org", &password(&session)).await, Err(AuthError::BadCredentials));
-    let (account, grant) = one.resume(&session).await.unwrap();
-    one.end_session(account.id, grant.session().unwrap()).await.unwrap();
+    let (account, grant) = one.accesses.resume(&session).await.unwrap();
+    one.accesses.end_session(account.id, grant.session().unwrap()).await.unwrap();
     assert_eq!(other.verify(&program, ANN, &password(&session)).await, Err(AuthError::BadCredentials));
 }
 

@@ -30,7 +30,7 @@ impl DirectorySource for Rows {
 
 fn rows(secret: &str) -> MemoryTxn {
     let mut rows = MemoryTxn::new();
-    let credentials = Passwords::derive(secret).unwrap();
+    let credentials = Hashes::derive(secret).unwrap();
     let address = "ann@example.org".to_owned();
     for command in [
         DirectoryCommand::AddDomain { name: "example.org".into() },
@@ -71,7 +71,7 @@ async fn the_right_password_logs_in_and_is_remembered() {
     let passwords = passwords();
     let account = passwords.verify(&client(), "Ann@Example.org", &password("correct horse")).await.unwrap();
     assert_eq!((account.id, account.shard), (AccountId(1), GroupId(3)));
-    assert_eq!(passwords.shared.verified.lock().len(), 1);
+    assert_eq!(passwords.hashes.memory.verified.lock().len(), 1);
     assert_eq!(passwords.verify(&client(), "ann@example.org", &password("correct horse")).await, Ok(account));
 }
 
@@ -116,7 +116,7 @@ async fn a_disabled_account_says_so_to_who_knows_its_password_and_to_nobody_else
         let refused = passwords.verify(&client(), "ann@example.org", &password(secret)).await;
         assert_eq!(refused, Err(expected), "{secret}");
     }
-    assert!(passwords.shared.verified.lock().is_empty());
+    assert!(passwords.hashes.memory.verified.lock().is_empty());
     let start = passwords.scram_keys(&client(), "ann@example.org").await.ok().unwrap();
     assert!(start.denied == Some(AuthError::Disabled) && start.keys.is_some());
     start.attempt.not_checked();
@@ -133,7 +133,7 @@ async fn wrong_passwords_and_unknown_users_get_the_same_answer_and_are_not_remem
             "{user}"
         );
     }
-    assert!(passwords.shared.verified.lock().is_empty());
+    assert!(passwords.hashes.memory.verified.lock().is_empty());
 }
 
 /// A copy of the directory that is behind until it is asked to catch up.
@@ -277,7 +277,7 @@ async fn scram_keys_are_those_of_the_password() {
     let again = ScramKeys::derive(&password("correct horse"), &keys.salt, keys.iterations).unwrap();
     assert!(keys == again);
     assert!(scram_keys(&passwords(), "bob@example.org").await.is_none());
-    assert_eq!(Passwords::derive("").err(), Some(DeriveError::Unusable));
+    assert_eq!(Hashes::derive("").err(), Some(DeriveError::Unusable));
 }
 
 /// Rows that a replacement can change.
@@ -353,7 +353,7 @@ pub(super) fn passwords_over(rows: &Shared, writer: impl Writer) -> Passwords {
 
 /// Waits until no replacement is under way.
 pub(super) async fn settled(passwords: &Passwords) {
-    while passwords.replacing() > 0 {
+    while passwords.hashes.replacing() > 0 {
         tokio::time::sleep(std::time::Duration::from_millis(5)).await;
     }
 }
@@ -385,10 +385,10 @@ async fn the_first_login_replaces_a_foreign_hash_and_scram_works_from_then_on() 
 #[tokio::test]
 async fn a_password_that_was_changed_meanwhile_is_kept() {
     let rows = imported();
-    let changed = Passwords::derive("changed").unwrap();
+    let changed = Hashes::derive("changed").unwrap();
     let command = DirectoryCommand::SetCredentials { address: "ann@example.org".into(), credentials: changed.clone() };
     apply(&mut *rows.0.lock(), 2, &command, &mut Outcome::default()).unwrap();
-    let ours = Passwords::derive(SECRET).unwrap();
+    let ours = Hashes::derive(SECRET).unwrap();
     let (address, expected) = ("ann@example.org".into(), FOREIGN.into());
     let replace = DirectoryCommand::ReplaceHash { address, expected, credentials: ours };
     assert_eq!(rows.write(replace).await, Ok(Reply::Refused(Refusal::Stale)));

@@ -59,14 +59,14 @@ impl Site {
     }
 
     fn add(&self, address: &str) {
-        let (credentials, admin) = (Passwords::derive(address).unwrap(), address == BOSS);
+        let (credentials, admin) = (Hashes::derive(address).unwrap(), address == BOSS);
         self.change(DirectoryCommand::AddAccount { address: address.into(), shard: GroupId(3), credentials, admin });
     }
 
     /// The address of the account that is opened.
     async fn open(&self, authzid: Option<&str>, name: &str, secret: &str) -> Result<Option<String>, AuthError> {
         let grant = self.node.authorize(&client(), authzid, name, &password(secret)).await?;
-        Ok(grant.map(|grant| self.node.opened_by(&grant).unwrap().address))
+        Ok(grant.map(|grant| self.node.accounts.opened_by(&grant).unwrap().address))
     }
 
     fn records(&self) -> Vec<Row> {
@@ -91,7 +91,7 @@ async fn a_name_without_a_domain_is_in_the_default_domain() {
     assert_eq!(node.check_locally(&client(), "ann", &secret, None).await.unwrap().address, ANN);
     assert!(node.log_in(&client(), "ann", &secret, None, "", Origin::Page).await.is_ok());
     let start = node.scram_keys(&client(), "ann").await.ok().unwrap();
-    assert_eq!(node.opened_by(start.grant.as_ref().unwrap()).unwrap().address, ANN);
+    assert_eq!(node.accounts.opened_by(start.grant.as_ref().unwrap()).unwrap().address, ANN);
     start.attempt.succeeded("ann");
     assert_eq!(node.shared.metrics.logins_failed.get(), 0);
     assert!(site.records().is_empty());
@@ -174,7 +174,7 @@ async fn an_account_with_the_separator_in_its_name_keeps_it() {
 
 #[tokio::test(start_paused = true)]
 async fn a_master_login_ends_with_the_setting_the_password_or_either_account() {
-    let credentials = Passwords::derive("another").unwrap();
+    let credentials = Hashes::derive("another").unwrap();
     for (change, reason) in [
         (None, Revocation::MasterLoginEnded),
         (Some(DirectoryCommand::SetCredentials { address: BOSS.into(), credentials }), Revocation::MasterLoginEnded),

@@ -16,7 +16,7 @@ fn page() -> Client {
 
 pub(in crate::auth::passwords) async fn owner(passwords: &Passwords) -> Owner {
     let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "a browser", Origin::Page).await.unwrap();
-    let (account, grant) = passwords.resume(&token).await.unwrap();
+    let (account, grant) = passwords.accesses.resume(&token).await.unwrap();
     Owner { account, session: grant.session().unwrap() }
 }
 
@@ -36,10 +36,10 @@ async fn a_new_password_ends_all_sessions_but_the_one_that_it_opens() {
     };
     assert_eq!(change("wrong", "correct horse").await, Err(OwnerError::Auth(AuthError::BadCredentials)));
     assert_eq!(change(SECRET, "short").await, Err(OwnerError::Weak(Weak::Short)));
-    assert!(other.resume(&second).await.is_ok());
+    assert!(other.accesses.resume(&second).await.is_ok());
     let token = change(SECRET, "correct horse").await.unwrap();
-    assert_eq!(other.resume(&second).await, Err(AuthError::BadCredentials));
-    assert_eq!(other.resume(&token).await.unwrap().0.address, ANN);
+    assert_eq!(other.accesses.resume(&second).await, Err(AuthError::BadCredentials));
+    assert_eq!(other.accesses.resume(&token).await.unwrap().0.address, ANN);
     assert!(other.verify(&client(), ANN, &password("correct horse")).await.is_ok());
     assert!(other.verify(&client(), ANN, &password(SECRET)).await.is_err());
 }

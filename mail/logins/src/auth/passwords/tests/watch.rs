@@ -9,7 +9,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::Reply;
 use model::directory::DirectoryCommand;
-use model::directory::access::{AccessCommand, accesses};
+use model::directory::access::{AccessCommand, AccessId, accesses};
 use protocols_base::sasl::Mechanism;
 use protocols_base::sasl::Revocation::{self, *};
 use std::time::Duration;
@@ -22,7 +22,7 @@ fn page() -> Client {
 }
 
 fn new_password() -> DirectoryCommand {
-    DirectoryCommand::SetCredentials { address: ANN.into(), credentials: Passwords::derive(SECRET).unwrap() }
+    DirectoryCommand::SetCredentials { address: ANN.into(), credentials: Hashes::derive(SECRET).unwrap() }
 }
 
 fn access(command: AccessCommand) -> DirectoryCommand {

@@ -70,9 +70,9 @@ impl Session {
         let grant = self.candidate.take();
         if let Some(grant) = &grant {
             self.context.permit.end_with(self.shared.passwords.watch(grant));
-            self.shared.passwords.note_login(grant);
+            self.shared.passwords.last_logins.note(grant);
         }
-        self.user = grant.and_then(|grant| self.shared.passwords.opened_by(&grant).ok());
+        self.user = grant.and_then(|grant| self.shared.passwords.accounts.opened_by(&grant).ok());
         Ok(())
     }
 
