@@ -26,7 +26,7 @@ clean_up() {
 # Cargo assumes that its checkouts never change, so it would reuse our crates as any other commit has left them.
 clean_our_crates() {
   local packages
-  packages=$(cargo tree --locked --manifest-path "$root/Cargo.toml" --workspace --exclude base2histogram --depth 0)
+  packages=$(cargo tree --locked --manifest-path "$root/Cargo.toml" --workspace --depth 0)
   awk '/^[a-z]/ { print "--package=" $1 }' <<<"$packages" | xargs cargo clean --release --manifest-path "$root/Cargo.toml"
 }
 
@@ -39,7 +39,6 @@ install_from_git() {
     --message-format json-render-diagnostics >"$folder/artifacts"
   git -C "$root" diff --quiet HEAD || clean_our_crates
   grep -q '"name":"mailnode".*"fresh":false' "$folder/artifacts" || fail "cargo installed a binary of an earlier build"
-  grep -q '"package_id":"path+[^"]*base2histogram' "$folder/artifacts" || fail "[patch] of Cargo.toml was not applied"
   local level
   level=$(sed -n 's/^node\.opt-level = "\(.*\)"/\1/p' "$root/Cargo.toml")
   grep -q "\"name\":\"mailnode\".*\"opt_level\":\"$level\"" "$folder/artifacts" ||

@@ -56,7 +56,7 @@ impl AsyncRuntime for Runtime {
         runtime::sleep_until(deadline)
     }
 
-    /// openraft bounds its calls to all peers alike with this. The network ends each by the distance of its peer.
+    /// With this openraft decides for all peers alike that a call is late. The network ends each by the distance of its peer.
     fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Timeout<F> {
         runtime::timeout(duration + DISTANCE_ALLOWANCE_MAX, future)
     }

@@ -70,6 +70,15 @@ fn nodes_get_a_new_release_one_by_one_while_clients_work() {
         loaded.cluster.kill(node);
         loaded.cluster.restart(node);
         loaded.progress("after a node was upgraded", 100);
+
+        // Leadership passes from each release to the other.
+        for drained in [node, (node + 1) % 3] {
+            let name = format!("n{}", drained + 1);
+            for command in [&["node", "drain", &name, "--wait", "--yes"][..], &["node", "undrain", &name]] {
+                let done = loaded.cluster.cli(0, command);
+                assert!(done.status.success(), "{command:?}: {done:?}");
+            }
+        }
         assert_eq!(foreign_author(&loaded.cluster, node), old_reply, "node {node} treats From as the old release did");
     }
 

@@ -146,7 +146,7 @@ impl RaftLogReader<TypeConfig> for Log {
     {
         let range = self.clamp(&range);
         let log = self.clone();
-        // One chunk at a time, so that replaying a long log needs no more memory than one chunk.
+        // One chunk at a time. openraft collects them before it applies, so a replay holds the unapplied entries.
         let pieces = futures::stream::try_unfold(range.start, move |next| {
             let (log, end) = (log.clone(), range.end);
             async move {

@@ -174,8 +174,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 let response = sent.await.map_err(rpc_error);
                 return Ok(futures::stream::iter([response]).boxed());
             }
-            // openraft's backoff is in the stream that yields the next request: a stream that is opened before that is
-            // retried at once, without end, while the peer is unreachable.
+            // A replica that has every entry needs no stream yet.
             let Some(first) = requests.next().await else {
                 return Ok(futures::stream::empty().boxed());
             };
@@ -267,11 +266,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_stream_is_tried_only_after_the_wait_that_openraft_puts_before_a_request() {
+    async fn a_stream_is_opened_only_for_a_request() {
         let mut network = NetworkFactory::new(GroupId(1), Arc::default(), Arc::default(), CommitDelay::default());
         let mut connection = network.new_client(2, &Member::default()).await;
         let waiting = connection.stream_append(stream::pending(), RPCOption::new(Duration::from_secs(1)));
-        assert!(waiting.now_or_never().is_none(), "an unreachable peer is tried again and again without a wait");
+        assert!(waiting.now_or_never().is_none());
     }
 
     #[tokio::test]

@@ -89,13 +89,13 @@ impl Replica {
 
     /// Waits until the leadership differs from `seen`; `None` when the replica has stopped.
     pub async fn leadership_after(&self, seen: Leadership) -> Option<Leadership> {
-        let mut server = self.raft().server_metrics();
+        let mut changes = self.role_changes();
         loop {
-            let now = leadership(self, &server.borrow_and_update());
+            let now = self.leadership();
             if now != seen {
                 return Some(now);
             }
-            server.changed().await.ok()?;
+            changes.changed().await.ok()?;
         }
     }
 

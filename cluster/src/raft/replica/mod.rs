@@ -8,12 +8,13 @@ pub(super) mod fence;
 pub(super) mod membership;
 pub(super) mod pace;
 pub(super) mod read_index;
+mod role_changes;
 pub(super) mod timers;
 pub(super) mod timing;
 
 use crate::error::{ProposeError, StartError};
 use crate::health::status::{GroupStatus, ReplicaStatus, Role};
-use crate::limits::RECOVERY_TIMEOUT;
+use crate::limits::{ELECTION_TIMEOUT_MAX, RECOVERY_TIMEOUT};
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::history::Electorate;
 use crate::raft::log::Log;
@@ -23,7 +24,7 @@ use crate::raft::network::pulse::Pulsed;
 use crate::raft::replica::timers::Timers;
 use crate::raft::state_machine::StateMachine;
 use crate::raft::types::{ApplyResponse, LogId, Proposal, TypeConfig, Vote};
-use crate::runtime::{Instant, timeout_at};
+use crate::runtime::{Instant, sleep, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{GroupId, NodeId, Reply};
@@ -33,6 +34,7 @@ use openraft::{Raft, RaftMetrics, ServerState};
 use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
+use tokio::sync::watch;
 
 type Metrics = RaftMetrics<TypeConfig>;
 type MetricsWatch = openraft::alias::WatchReceiverOf<TypeConfig, Metrics>;
@@ -46,6 +48,7 @@ pub struct Replica {
 struct Inner {
     raft: Raft<TypeConfig, StateMachine>,
     metrics: MetricsWatch,
+    role_changes: watch::Receiver<()>,
     context: ReplicaContext,
     log: Log,
     timers: Mutex<Timers>,
@@ -73,6 +76,7 @@ impl Replica {
         let replica = Replica {
             inner: Arc::new(Inner {
                 metrics: raft.metrics(),
+                role_changes: role_changes::watch(raft.server_metrics()),
                 raft,
                 context: context.clone(),
                 log,
@@ -103,6 +107,10 @@ impl Replica {
         let may_lead = context.history.standing().may_lead();
         if founds || (self.is_alone() && may_lead) {
             context.log.set_patient(true);
+            if self.vote().committed && self.vote().leader_id.node_id != context.replica {
+                // The leader that has just left it alone may still have its lease, which a forced election ignores.
+                sleep(ELECTION_TIMEOUT_MAX).await;
+            }
             // No other replica can lead, so there is nothing to wait for. In a larger group the election timers decide.
             raft.trigger().elect(false).await.map_err(|error| context.failed(error))?;
             let ready = |metrics: &Metrics| {
@@ -204,9 +212,9 @@ impl Replica {
     /// Waits until the replica has failed or was stopped, and returns the reason. Meanwhile updates its timers when the
     /// membership changes.
     pub async fn ended(&self) -> String {
-        let mut server = self.raft().server_metrics();
+        let mut changes = self.role_changes();
         self.update_electorate();
-        while server.changed().await.is_ok() {
+        while changes.changed().await.is_ok() {
             self.update_electorate();
             self.update_timers();
         }
@@ -233,6 +241,13 @@ impl Replica {
 
     pub(in crate::raft) fn metrics(&self) -> &MetricsWatch {
         &self.inner.metrics
+    }
+
+    /// Fires at the next change of the vote, the role or the members.
+    pub(in crate::raft) fn role_changes(&self) -> watch::Receiver<()> {
+        let mut changes = self.inner.role_changes.clone();
+        changes.mark_unchanged();
+        changes
     }
 
     /// The last vote that is durable.

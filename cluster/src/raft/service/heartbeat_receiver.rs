@@ -1,4 +1,4 @@
-//! Answers a heartbeat without waiting for a slow disk. openraft responds only when all earlier entries are synced, so
+//! Answers a heartbeat without waiting for a slow disk. openraft's response waits in line with the log's writes, so
 //! slow followers would cost the leader its lease, and start elections that slow disks cannot finish.
 
 use crate::limits::HEARTBEAT_SYNC_WAIT;

@@ -79,6 +79,20 @@ async fn who_last_voted_for_another_votes_for_no_third_until_that_ones_lease_is_
     replica.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn who_was_left_alone_leads_only_after_its_last_leaders_lease() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = testing::open_store(directory.path());
+    let context = ReplicaContext::open(&store, NodeId(1), GroupId::DIRECTORY, 1, &SharedContext::default()).unwrap();
+    Replica::start(&context, Origin::Founder).await.unwrap().stop().await;
+    completed(|done| context.log.save_vote(form::encode(&Vote::new_committed(9, 2)), done)).await.unwrap();
+
+    let started = Instant::now();
+    let replica = Replica::start(&context, Origin::Known).await.unwrap();
+    assert!(replica.leads() && started.elapsed() >= ELECTION_TIMEOUT_MAX);
+    replica.stop().await;
+}
+
 #[test]
 fn a_delayed_transfer_does_not_pass_the_lease_of_a_later_leader() {
     let (former, later) = (Vote::new_committed(1, 1), Vote::new_committed(2, 2));
