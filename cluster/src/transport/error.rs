@@ -51,6 +51,9 @@ pub enum ServeError {
     /// The state of this node does not allow it.
     #[error("{0}")]
     Declined(&'static str),
+    /// The same for the state of one group.
+    #[error("{0} {1}")]
+    Blocked(GroupId, &'static str),
     /// The request or a row cannot be decoded.
     #[error(transparent)]
     Unreadable(#[from] model::ReadError),

@@ -90,7 +90,7 @@ impl Cluster {
     }
 }
 
-/// Serves one stream of another node. `context` is an error while this node starts or stops.
+/// Serves one stream of another node. `context` is `None` while this node starts or stops.
 pub(crate) async fn serve(context: Option<Arc<NodeContext>>, from: NodeId, head: &[u8], mut duplex: Duplex) {
     let accepted = match &context {
         Some(context) => accept(context, head).map(|accepted| (context, accepted)),

@@ -63,11 +63,11 @@ pub async fn release(context: &NodeContext, node: NodeId, replicas: &BTreeMap<Gr
             continue;
         }
         if row.replicas.len() < SHARD_REPLICAS {
-            return Err(ServeError::Declined("a group has too few other replicas"));
+            return Err(ServeError::Blocked(group, "has too few other replicas"));
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: None, remove: Some(node) };
         if context.change_members(command).await.map_err(ServeError::failed)? != Reply::Done {
-            return Err(ServeError::Declined("the placement of a group is changing"));
+            return Err(ServeError::Blocked(group, "is being moved"));
         }
     }
     Ok(())

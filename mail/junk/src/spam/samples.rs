@@ -82,7 +82,7 @@ impl Samples {
     /// Stores any number of samples, in order. Returns how many were new or replaced another.
     ///
     /// # Errors
-    /// As [`Self::propose`]. Some may have been stored; repeating them does no harm.
+    /// As [`FilterNode::propose`]. Some may have been stored; repeating them does no harm.
     pub async fn learn(&self, samples: Vec<Sample>) -> Result<u64, ProposeError> {
         let mut stored = 0;
         // The reply has one count, and the metric needs it by label and origin.
@@ -101,7 +101,7 @@ impl Samples {
     /// Removes an owner's samples of these messages. Returns how many there were.
     ///
     /// # Errors
-    /// As [`Self::propose`].
+    /// As [`FilterNode::propose`].
     pub async fn forget(&self, account: Option<AccountId>, messages: Vec<MessageKey>) -> Result<u64, ProposeError> {
         let mut removed = 0;
         for messages in messages.chunks(SPAM_SAMPLES_PER_ENTRY_MAX) {
@@ -113,7 +113,7 @@ impl Samples {
     /// Removes all samples and marked senders of an owner. Returns how many samples there were.
     ///
     /// # Errors
-    /// As [`Self::propose`].
+    /// As [`FilterNode::propose`].
     pub async fn forget_owner(&self, account: Option<AccountId>) -> Result<u64, ProposeError> {
         self.propose_counted(SpamCommand::ForgetOwner { account }).await
     }
@@ -121,7 +121,7 @@ impl Samples {
     /// Records addresses that an account has written to.
     ///
     /// # Errors
-    /// As [`Self::propose`].
+    /// As [`FilterNode::propose`].
     pub async fn add_correspondents(
         &self,
         account: AccountId,
