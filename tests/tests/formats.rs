@@ -94,10 +94,15 @@ fn every_earlier_format_opens_and_goes_on() {
 
 /// `tests/formats/release.py` filled a node of each release, and checks all of it from outside.
 fn check_release(format: u32) {
+    run("release.py", "check", format);
+}
+
+/// Runs a script of `tests/formats` on the archive of a format.
+fn run(script: &str, command: &str, format: u32) {
     require(&["python3", "openssl", "xz"]);
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("formats/release.py");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("formats").join(script);
     let home = tempfile::tempdir().unwrap();
-    let check = Program::new("python3", home.path()).args([script]).args(["check"]).args([binary()]);
+    let check = Program::new("python3", home.path()).args([script]).args([command]).args([binary()]);
     check.args([format.to_string()]).patience(5 * PATIENCE).run().ok();
 }
 
@@ -165,4 +170,29 @@ fn the_release_of_format_19_opens_whole() {
 #[ignore = "needs xz, python3 and openssl"]
 fn the_release_of_format_20_opens_whole() {
     check_release(20);
+}
+
+#[test]
+#[ignore = "needs xz, python3 and openssl"]
+fn a_killed_cluster_below_the_floor_opens_whole_or_is_recovered_from_one_node() {
+    run("cluster.py", "check", 19);
+    run("cluster.py", "recover", 19);
+}
+
+/// An archive names the addresses of its nodes, so all runs of one format are in one test.
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn the_killed_clusters_of_the_other_releases_open_whole_or_are_recovered_from_one_node() {
+    for format in [2, 11, 18, 20] {
+        run("cluster.py", "check", format);
+        run("cluster.py", "recover", format);
+    }
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn the_backups_of_releases_are_restored_whole_and_by_account() {
+    for format in [18, 19, 20] {
+        run("backups.py", "check", format);
+    }
 }
