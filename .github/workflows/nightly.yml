@@ -29,7 +29,7 @@ jobs:
             save: true
           - stages: differential containers postfix jepsen
             cache: full
-          - stages: upgrades old-upgrades
+          - stages: upgrades
             cache: full
           - stages: simulation bare
             cache: full

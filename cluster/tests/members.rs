@@ -198,7 +198,8 @@ async fn a_node_that_leaves_during_an_upgrade_hands_over_the_last_sound_copy() {
     let data = tempfile::tempdir().unwrap();
     let path = data.path().to_owned();
     let store = tokio::task::spawn_blocking(move || open_store(&path)).await.unwrap();
-    let cluster = Cluster::start(StartOptions { format: 11, ..StartOptions::alone(store, "n1") }).await.unwrap();
+    let cluster =
+        Cluster::start(StartOptions { format: model::FLOOR, ..StartOptions::alone(store, "n1") }).await.unwrap();
     let one = Node { cluster, data };
     one.cluster.propose(SHARD, operation(2), create_account(ACCOUNT)).await.unwrap();
     let hash = store_message(&one.cluster, 3, 100_000).await;

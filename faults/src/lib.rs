@@ -91,8 +91,6 @@ pub enum Fault {
     RemovedSamplesKept = 37,
     /// Concurrent copies of a message do not wait for each other in a `duplicate` test.
     DuplicatesUnclaimed = 38,
-    /// A node picks the rules of a command by the format in its own replica, which may lag.
-    FormatReadsStale = 39,
     /// A replica with less log than it has acknowledged votes all the same (I19).
     OldDataVotes = 40,
     /// A node does not persist the log positions of its peers (I19).
@@ -156,7 +154,7 @@ pub enum Fault {
 }
 
 /// All of them.
-pub const ALL: [Fault; 69] = [
+pub const ALL: [Fault; 68] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -195,7 +193,6 @@ pub const ALL: [Fault; 69] = [
     Fault::StaleListingApplied,
     Fault::RemovedSamplesKept,
     Fault::DuplicatesUnclaimed,
-    Fault::FormatReadsStale,
     Fault::OldDataVotes,
     Fault::PeerForgetsMarks,
     Fault::DivergenceIgnored,
@@ -289,7 +286,6 @@ impl Fault {
             Fault::StaleListingApplied => "stale-listing-applied",
             Fault::RemovedSamplesKept => "removed-samples-kept",
             Fault::DuplicatesUnclaimed => "duplicates-unclaimed",
-            Fault::FormatReadsStale => "format-reads-stale",
             Fault::OldDataVotes => "old-data-votes",
             Fault::PeerForgetsMarks => "peer-forgets-marks",
             Fault::DivergenceIgnored => "divergence-ignored",

@@ -5,6 +5,10 @@
 /// The highest format that this release supports, and the one at which it founds a cluster.
 pub const FORMAT: u32 = 21;
 
+/// The format of the previous release. No client is served below it, so only the features above it have gates outside
+/// this crate. Here the older ones still decide how the entries of old logs and backups are applied.
+pub const FLOOR: u32 = 20;
+
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {

@@ -36,7 +36,7 @@ pub use apply::apply;
 pub use body::{BodyHash, BodyRef};
 pub use command::{Command, Entry};
 pub use flags::Flags;
-pub use format::{FORMAT, Feature};
+pub use format::{FLOOR, FORMAT, Feature};
 pub use ids::{AccountId, FolderId, GroupId, MessageId, ModSeq, NodeId, OperationId, Uid, UnixMillis};
 pub use outcome::{Change, Outcome, Touch};
 pub use reply::{Imported, Refusal, Reply};

@@ -60,7 +60,7 @@ ROUTES = """
 /password-link/check /password-link/redeem /mail/servers.json /mail/profile.mobileconfig /account/spam
 /account/spam/senders/X
 /autodiscover/autodiscover.xml /.well-known/acme-challenge/X /account/openings /api/v1/openapi.json
-/import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
+/import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe
 /login/sso /login/sso/callback /account/spam/digest /junk/X /jmap/calendar/X/X
 /.well-known/caldav /.well-known/carddav /dav /dav/ /dav/X /dav/published/X/X
 /jmap/api/ /simplelogin/api/alias/random/new /logo/X
@@ -425,7 +425,7 @@ def add_junk(port: int) -> str:
 
 
 def wait_for_last_login(binary: Binary) -> None:
-    """A node records logins after a pause. An earlier release never does."""
+    """A node records logins after a pause."""
     deadline = time.monotonic() + LAST_LOGIN_SECONDS_MAX
     while time.monotonic() < deadline and '"last_login"' not in binary.step("account list --json").stdout:
         time.sleep(0.2)

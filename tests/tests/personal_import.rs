@@ -242,11 +242,10 @@ fn a_directory_takes_the_export_of_one_account_and_keeps_what_it_has() {
     expect(&node, &["undelete", anna], "", 0, &[]);
     expect(&node, &["export", anna, &out], "", 0, &["0 problems"]);
 
-    fs::remove_file(path("out/mailnode-account.json")).unwrap();
     fs::create_dir_all(path("out/.Gone/cur")).unwrap();
     let kept = ["out/cur/deleted", "out/.Gone/cur/moved"].map(path);
     kept.iter().for_each(|file| fs::write(file, "Subject: old\r\n\r\n").unwrap());
-    expect(&node, &["export", anna, &out], "", 0, &["another program", "deleted", "moved", "an empty directory"]);
+    expect(&node, &["export", anna, &out], "", 0, &["deleted", "moved", "an empty directory"]);
     assert!(kept.iter().all(|file| fs::exists(file).unwrap()));
     expect(&node, &["account", "remove", anna, "--wait"], "", 0, &[]);
     node.add_account(anna, PASSWORD);
@@ -254,19 +253,13 @@ fn a_directory_takes_the_export_of_one_account_and_keeps_what_it_has() {
 }
 
 #[test]
-#[ignore = "long: .ci/full processes"]
-fn the_export_of_an_earlier_release_is_continued_by_its_account_and_mixed_with_no_other() {
+fn a_directory_with_mail_and_no_mark_takes_no_export() {
     let (directory, node) = start();
-    let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
-    let files = |name: &str| fs::read_dir(path(name)).unwrap().count();
-    fs::write(path("in.mbox"), "From a@example.net Thu Jan  1 00:00:00 2026\nSubject: one\n\ntext\n\n").unwrap();
-    expect(&node, &["import", "mbox", ANN, &path("in.mbox"), "--folder", "INBOX"], "", 0, &["1 copied"]);
-    node.add_account("bob@example.org", PASSWORD);
-    for (address, said) in [(ANN, "1 copied"), (ANN, "1 already present"), ("bob@example.org", "unattributed-1")] {
-        expect(&node, &["export", address, &path("out")], "", 0, &[said]);
-        fs::remove_file(path("out/mailnode-account.json")).unwrap();
-    }
-    assert_eq!((files("out/cur"), files("out.unattributed-1/cur")), (0, 1));
+    let out = directory.path().join("out");
+    fs::create_dir_all(out.join("cur")).unwrap();
+    fs::write(out.join("cur/message"), "Subject: old\r\n\r\n").unwrap();
+    expect(&node, &["export", ANN, out.to_str().unwrap(), "--yes"], "", 2, &["a new directory"]);
+    assert_eq!([&out, &out.join("cur")].map(|path| fs::read_dir(path).unwrap().count()), [1, 1]);
 }
 
 #[test]

@@ -22,11 +22,11 @@ pub struct NodeReport {
     pub clock_offset_ms: i64,
     /// Message files that it could not create or delete, by group; groups without any are omitted.
     pub deferred_names: BTreeMap<GroupId, u64>,
-    /// `None` from a node before format 19.
+    /// Its disk, clock and replicas.
     pub health: Option<NodeHealth>,
-    /// Its links to its peers; none from a node before format 20.
+    /// Its links to its peers.
     pub links: Links,
-    /// Only while it copies shards; none from a node before format 20.
+    /// Only while it copies shards.
     pub copying: Option<CopyProgress>,
 }
 

@@ -53,13 +53,16 @@ impl Cluster {
     /// with [`StartOptions::join`] a node of another cluster. Otherwise every group is recovered from disk.
     ///
     /// Returns when each group with only this replica has a leader and has applied its committed entries, and when the
-    /// node has a copy of the directory; in a larger cluster that copy may lag.
+    /// node has a copy of the directory, of format [`model::FLOOR`] or later; in a larger cluster that copy may lag.
     pub fn start(mut options: StartOptions) -> BoxFuture<'static, Result<Cluster, StartError>> {
         Box::pin(async move {
             blocking_with(&options.store, members::check_supported).await?;
             let (bind, socket) = bind_port(&mut options)?;
             let facts = options.facts(bind);
+            let joins = options.join.is_some() && blocking_with(&options.store, Identity::load).await?.is_none();
             let (identity, authority) = identify(&options, &facts).await?;
+            let own = identity.clone();
+            let reach = blocking_with(&options.store, move |store| members::reach(store, &own)).await?;
             let (node, authority, shared) = (
                 identity.node,
                 Arc::new(authority),
@@ -83,7 +86,8 @@ impl Cluster {
                 RpcHandler::new(replicas.clone(), router.clone(), shared.peer_client.clone(), store.bodies());
             let handler = rpc_handler.clone();
             let network = options.network.clone();
-            let transport = TransportOptions { bind, socket, authority: authority.clone(), node, handler, network };
+            let transport =
+                TransportOptions { bind, socket, authority: authority.clone(), node, handler, network, reach };
             let transport = Transport::bind(transport).await?;
             transport.set_peers(peers.clone());
             addresses.into_iter().for_each(|(node, address)| transport.try_address(node, address));
@@ -120,7 +124,11 @@ impl Cluster {
             });
             rpc_handler.open(&context);
             let cluster = Cluster::new(context);
-            match cluster.begin(&options.progress, &options.waiting, &shared, peers).await {
+            let started = async {
+                cluster.begin(&options.progress, &options.waiting, &shared, peers).await?;
+                cluster.reach_floor(&options.waiting, joins).await
+            };
+            match started.await {
                 Ok(()) => Ok(cluster),
                 Err(error) => {
                     cluster.shutdown().await;
@@ -157,6 +165,23 @@ impl Cluster {
         }
         context.tasks.close();
         self.wait_for_directory(waiting).await
+    }
+
+    /// A node that `joins` does not wait: the old release has admitted it, and would go on giving it work.
+    async fn reach_floor(&self, waiting: &Waiting, joins: bool) -> Result<(), StartError> {
+        let context = self.context();
+        if joins && !context.is_at_floor() {
+            let reason = "the cluster runs 0.13 or earlier; remove this node there (mailnode node remove), upgrade the \
+                          cluster, and join with an empty data directory";
+            return Err(StartError::Join(reason.to_owned()));
+        }
+
+        tokio::select! {
+            biased;
+            () = members::wait_for_floor(context, waiting) => Ok(()),
+            why = self.evicted() => Err(StartError::Interrupted(why)),
+            () = self.removed() => Err(StartError::Removed),
+        }
     }
 
     /// A node that has just joined waits until the directory is replicated to it: without it no request can be served.

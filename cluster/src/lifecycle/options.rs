@@ -57,7 +57,7 @@ pub struct StartOptions {
     pub network: Option<Arc<dyn Network>>,
     /// Reports how far the replay of the logs is; not called when there is nothing to replay.
     pub progress: Progress,
-    /// Reports why a join does not get on.
+    /// Reports why a join or an upgrade does not get on.
     pub waiting: Waiting,
 }
 

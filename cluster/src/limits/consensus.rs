@@ -57,8 +57,6 @@ pub const RESTING_SILENCE_MAX: Duration = Duration::from_millis(900);
 pub const PULSE_FRESH_FOR: Duration = Duration::from_millis(500);
 /// How long after a peer's last response its pulses save probes: longer than [`super::HISTORY_INTERVAL`].
 pub const PEER_REACHED_FOR: Duration = Duration::from_millis(1_500);
-/// How long a peer that has refused a pulse is sent none: it may be upgraded.
-pub const REST_REFUSED_FOR: Duration = Duration::from_secs(10);
 /// Entries of one append request; their bytes are bounded by [`super::READ_BYTES_MAX`].
 pub const PAYLOAD_ENTRIES_MAX: u64 = 300;
 /// Bytes of unanswered appends to one replica: enough to fill a link, few enough for 33 groups at once.

@@ -10,12 +10,12 @@ use bytes::Bytes;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
 use model::directory::view;
-use model::{Feature, GroupId, NodeId, Refusal, Reply, codec};
+use model::{GroupId, NodeId, Refusal, Reply, codec};
 
 const UNKNOWN: &str =
     "unknown token (mistyped, revoked or expired); create a new one on an existing node: mailnode token create";
 const OUTDATED: &str = "this release is too old for the cluster; install the same release as the other nodes";
-const NO_WITNESSES: &str = "the cluster's format is too old for a witness; upgrade every node first";
+const UPGRADING: &str = "the cluster is being upgraded; join when all its nodes have started";
 
 /// Handles the request of a joining node on the connection that `binding` belongs to.
 pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, ServeError> {
@@ -74,8 +74,8 @@ async fn check(
     if !is_proved(&token.key, &binding, &request.facts, is_witness, &request.proof) {
         return Ok(Some("invalid token secret".into()));
     }
-    if is_witness && !Feature::Witness.is_in(format) {
-        return Ok(Some(NO_WITNESSES.into()));
+    if format < context.floor() {
+        return Ok(Some(UPGRADING.into()));
     }
     let is_old = request.facts.format < format;
     Ok(is_old.then(|| OUTDATED.into()))

@@ -15,8 +15,7 @@ use std::io;
 use std::mem::take;
 use storage::{ScrubStep, Store};
 
-/// Succeeds when another replica has checked all bodies that are sound here, and none that responds lacks one. Releases
-/// before format 13 refuse the request, so it fails until a replica runs a later one.
+/// Succeeds when another replica has checked all bodies that are sound here, and none that responds lacks one.
 pub async fn hand_over(context: &NodeContext, group: GroupId) -> io::Result<()> {
     if context.group(group).is_some_and(|held| !held.context().history.is_redundant()) {
         return Err(io::Error::other("it may have entries that its group lacks"));

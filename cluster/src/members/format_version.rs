@@ -3,10 +3,13 @@
 
 use crate::error::StartError;
 use crate::limits::FORMAT_CHECK_INTERVAL;
+use crate::members::floor;
 use crate::node::context::NodeContext;
+use crate::replicas::identity::Identity;
+use crate::transport::Reach;
 use model::directory::members::MemberCommand;
 use model::directory::view;
-use model::{FORMAT, Feature, GroupId, Reply};
+use model::{FORMAT, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use storage::Store;
@@ -14,14 +17,27 @@ use storage::Store;
 /// Rejects the start of a release that cannot read what the other nodes have written, according to the local directory.
 /// Blocks.
 pub fn check_supported(store: &Store) -> Result<(), StartError> {
+    let active = read_directory(store, view::active_format)?.unwrap_or(FORMAT);
+    if active > FORMAT { Err(StartError::Outdated { active, spoken: FORMAT }) } else { Ok(()) }
+}
+
+/// The releases that this node may talk to, according to the local directory. Blocks.
+pub fn reach(store: &Store, identity: &Identity) -> Result<Reach, StartError> {
+    Ok(read_directory(store, |rows| floor::reach(rows, identity))?.unwrap_or(Reach::PreviousRelease))
+}
+
+/// `None` on a node that has no directory yet.
+fn read_directory<T>(
+    store: &Store,
+    read: impl FnOnce(&dyn Read) -> Result<T, ReadError>,
+) -> Result<Option<T>, StartError> {
     if !store.groups().contains(&GroupId::DIRECTORY) {
-        return Ok(());
+        return Ok(None);
     }
     let broken = |reason: String| StartError::Group { group: GroupId::DIRECTORY, reason };
     let rows = store.state(GroupId::DIRECTORY).and_then(|state| state.read());
     let rows = rows.map_err(|error| broken(error.to_string()))?;
-    let active = view::active_format(&rows).map_err(|error| broken(error.to_string()))?;
-    if active > FORMAT { Err(StartError::Outdated { active, spoken: FORMAT }) } else { Ok(()) }
+    read(&rows).map(Some).map_err(|error| broken(error.to_string()))
 }
 
 /// Never returns.
@@ -80,6 +96,23 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    async fn a_node_on_data_below_the_floor_avoids_old_releases_and_starts_at_the_current_format() {
+        let data = tempfile::tempdir().unwrap();
+        let store = open_store(data.path());
+        let meets_old_releases =
+            || reach(&store, &Identity::first(1)).unwrap().protocols().iter().any(|name| name == b"mailnode/1");
+        assert!(meets_old_releases(), "a joiner has no directory");
+
+        for (format, is_at_floor) in [(model::FLOOR - 1, false), (FORMAT, true)] {
+            let cluster = Cluster::start(StartOptions { format, ..StartOptions::alone(store.clone(), "one") }).await;
+            let cluster = cluster.unwrap();
+            assert_eq!(read_directory(&store, view::active_format).unwrap(), Some(format));
+            cluster.shutdown().await;
+            assert_eq!(meets_old_releases(), is_at_floor);
+        }
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
     async fn an_older_release_is_not_admitted() {
         let (data, blank) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let cluster = Cluster::start(StartOptions::alone(open_store(data.path()), "one")).await.unwrap();
@@ -105,7 +138,7 @@ mod tests {
         let announce = MemberCommand::Announce { node: cluster.node(), facts };
         assert_eq!(propose(&cluster, 1, announce).await, Reply::Done);
         let mut watch = cluster.context().directory.watch();
-        while cluster.context().directory.active_format().await <= FORMAT {
+        while cluster.context().directory.rows().await.unwrap().active_format <= FORMAT {
             watch.changed(FORMAT_CHECK_INTERVAL).await;
         }
         let store = cluster.store().clone();

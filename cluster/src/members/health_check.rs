@@ -13,7 +13,7 @@ use crate::members::status_poll::{HealthRequest, request_health};
 use crate::node::context::NodeContext;
 use crate::raft::group::Group;
 use crate::runtime::{Instant, ticks};
-use model::{Feature, GroupId, NodeId};
+use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
 use std::sync::Arc;
@@ -150,14 +150,9 @@ fn own_vitals(context: &NodeContext, groups: &[Arc<Group>], tracks: &Tracks) -> 
     }
 }
 
-/// Sends `own` to each peer and records its answer. A node of an earlier release is taken to be fit.
+/// Sends `own` to each peer and records its answer.
 fn exchange(context: &Arc<NodeContext>, peers: &BTreeSet<NodeId>, own: &Vitals) {
-    let rows = context.directory.last_rows().unwrap_or_default();
     for node in peers.iter().copied() {
-        if rows.lacks(node, Feature::SickNodes) {
-            context.router.vitals.record(node, Vitals::default());
-            continue;
-        }
         let caller = context.clone();
         let request = HealthRequest::Exchange(own.clone());
         context.spawn(async move {

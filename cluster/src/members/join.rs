@@ -170,10 +170,6 @@ async fn request_until(
             Ok((JoinResponse::Admitted(admitted), contact)) => return Ok((admitted, contact)),
             Ok((JoinResponse::Refused(reason), _)) => return Err(StartError::NotAdmitted(reason)),
             Ok((JoinResponse::Later(reason), _)) => reason,
-            Err(error @ JoinError::Refused(_)) if target.is_witness => {
-                let hint = "its release may be too old for a witness: upgrade every node first";
-                return Err(StartError::Join(format!("{error}; {hint}")));
-            }
             Err(error @ (JoinError::Refused(_) | JoinError::OtherCluster)) => {
                 return Err(StartError::Join(error.to_string()));
             }

@@ -20,7 +20,7 @@ use crate::transport::{CallError, LinkFault, PeerStatus, Service};
 use bytes::Bytes;
 use faults::Fault;
 use futures::future::join_all;
-use model::{Feature, NodeId, codec};
+use model::{NodeId, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -89,7 +89,7 @@ pub fn answer_links(context: &NodeContext, from: NodeId, request: &[u8]) -> Resu
     Ok(codec::encode(&own_links(context)).into())
 }
 
-/// The links of another node, by whichever way it is reached. None of an earlier release.
+/// The links of another node, by whichever way it is reached.
 pub async fn request_links(context: &NodeContext, node: NodeId) -> Option<Links> {
     if !probed_peers(context).contains(&node) {
         return None;
@@ -101,9 +101,7 @@ pub async fn request_links(context: &NodeContext, node: NodeId) -> Option<Links>
 }
 
 fn probed_peers(context: &NodeContext) -> BTreeSet<NodeId> {
-    let rows = context.directory.last_rows().unwrap_or_default();
-    let peers = context.transport.peers().into_iter().map(|peer| peer.node);
-    peers.filter(|node| Feature::Detours.is_in(context.facts.format) && !rows.lacks(*node, Feature::Detours)).collect()
+    context.transport.peers().into_iter().map(|peer| peer.node).collect()
 }
 
 fn probe(context: &NodeContext, padding_bytes: usize) -> Bytes {
@@ -120,7 +118,7 @@ async fn answers(context: &NodeContext, node: NodeId, via: &[NodeId], probe: &By
                 context.links.record(node, codec::decode(&answer).unwrap_or_default());
                 return true;
             }
-            // It is starting, or runs an earlier release that the directory here does not know of yet.
+            // It is starting.
             Err(CallError::Refused(_)) => return true,
             Err(_) => sleep(DIAL_BACKOFF_MIN * 2).await,
         }

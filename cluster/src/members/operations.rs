@@ -15,6 +15,7 @@ use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::resolve;
 use crate::transport::{LinkFault, ResolveError};
 use futures::future::BoxFuture;
+use model::FLOOR;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::view;
@@ -196,8 +197,9 @@ impl Cluster {
     /// The active format in the local copy of the directory, which may lag or be rebuilding. Reads memory only.
     ///
     /// It follows that copy instead of only rising: a copy that was outvoted is replaced, perhaps by a lower format.
+    /// It is never below the floor, which the node has passed at its start.
     pub fn active_format_stale(&self) -> u32 {
-        self.context().directory.last_rows().map_or(1, |rows| rows.active_format)
+        self.context().directory.last_rows().map_or(FLOOR, |rows| rows.active_format.max(FLOOR))
     }
 
     /// Whether that format has a feature. `false` may be wrong, so the caller must be correct without the feature.

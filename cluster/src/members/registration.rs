@@ -10,7 +10,7 @@ use crate::runtime::{self, Instant, sleep};
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
 use model::directory::{DirectoryCommand, registry, view};
-use model::{Command, Feature, GroupId, NodeId, Refusal, Reply};
+use model::{Command, GroupId, NodeId, Refusal, Reply};
 use std::sync::Arc;
 
 const WAITS: Doubling = Doubling::new(REGISTRATION_BACKOFF_MIN, REGISTRATION_BACKOFF_MAX);
@@ -94,7 +94,7 @@ pub async fn register_founder(context: &NodeContext) -> Result<(), StartError> {
     let replicas = context.replicas.ids().await.into_iter().collect();
     let (node, format) = (context.node, context.facts.format);
     // A data directory of format 1 has a node and no groups. Its format is raised like that of any other cluster.
-    let command = if rows.is_none() && Feature::FoundingFormat.is_in(format) {
+    let command = if rows.is_none() {
         MemberCommand::Found { node, replicas, format }
     } else {
         MemberCommand::Form { node, replicas }

@@ -14,7 +14,7 @@ use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join_all, join4};
-use model::{Feature, GroupId, NodeId, UnixMillis, codec};
+use model::{GroupId, NodeId, UnixMillis, codec};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,7 +37,7 @@ pub enum HealthRequest {
     Report,
     /// The caller's vitals; returns those of the node, if it has sampled them.
     Exchange(Vitals),
-    /// Returns its [`crate::CopyProgress`], if it has any. Nodes before format 20 refuse it.
+    /// Returns its [`crate::CopyProgress`], if it has any.
     Copying,
 }
 
@@ -114,30 +114,23 @@ pub async fn overview(context: &NodeContext) -> BTreeMap<NodeId, NodeReport> {
     };
     own.copying = context.copy_progress.lock().filter(|_| is_copying(&own.status.groups));
     let others = rows.members().map(|(node, _)| node).filter(|node| *node != context.node);
-    let reports =
-        join_all(others.map(|node| request_report(context, node, rows.lacks(node, Feature::SickNodes)))).await;
+    let reports = join_all(others.map(|node| request_report(context, node))).await;
     // Last, so that they explain why a peer has just not answered.
     own.links = own_links(context);
     reports.into_iter().flatten().chain([own]).map(|report| (report.status.node, report)).collect()
 }
 
-/// A node that should report its health and does not counts as unreachable, never as healthy (I20).
-async fn request_report(context: &NodeContext, node: NodeId, is_earlier_release: bool) -> Option<NodeReport> {
-    let health = async {
-        match is_earlier_release {
-            true => Some(None),
-            false => request_health(context, node, &HealthRequest::Report).await.map(Some),
-        }
-    };
+/// A node that does not report its health counts as unreachable, never as healthy (I20).
+async fn request_report(context: &NodeContext, node: NodeId) -> Option<NodeReport> {
     let (status, names, links, health) = join4(
         request_status(context, node),
         request_deferred_names(context, node),
         request_links(context, node),
-        health,
+        request_health(context, node, &HealthRequest::Report),
     )
     .await;
     let (StatusResponse { status, .. }, clock_offset_ms) = status?;
-    let copying = match is_copying(&status.groups) && !is_earlier_release {
+    let copying = match is_copying(&status.groups) {
         true => request_health(context, node, &HealthRequest::Copying).await.flatten(),
         false => None,
     };
@@ -145,7 +138,7 @@ async fn request_report(context: &NodeContext, node: NodeId, is_earlier_release:
         status,
         clock_offset_ms,
         deferred_names: names.unwrap_or_default(),
-        health: health?,
+        health: Some(health?),
         links: links.unwrap_or_default(),
         copying,
     })
@@ -208,7 +201,7 @@ pub fn deferred_names(context: &NodeContext) -> BTreeMap<GroupId, u64> {
     counts.filter(|(_, count)| *count > 0).collect()
 }
 
-/// The same of another node. An earlier release does not respond.
+/// The same of another node.
 async fn request_deferred_names(context: &NodeContext, node: NodeId) -> Option<BTreeMap<GroupId, u64>> {
     let deadline = Instant::now() + STATUS_TIMEOUT;
     let called = context.transport.call(node, Service::DeferredNames, Bytes::new(), deadline).await;

@@ -10,7 +10,7 @@ use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::join_all;
 use model::mailbox::view;
-use model::{Feature, NodeId, codec};
+use model::{NodeId, codec};
 use std::collections::BTreeMap;
 
 /// The recent measurements of nodes.
@@ -18,8 +18,7 @@ use std::collections::BTreeMap;
 pub struct Measurements(BTreeMap<NodeId, (Instant, Usage)>);
 
 impl Measurements {
-    /// Asks those of `reachable` that have no recent one. `None` when every node holds every shard anyway, or when some
-    /// node may run a release that cannot measure.
+    /// Asks those of `reachable` that have no recent one. `None` when every node holds every shard anyway.
     pub async fn refresh(
         &mut self,
         context: &NodeContext,
@@ -42,7 +41,7 @@ impl Measurements {
 
 /// Whether the planner uses measurements.
 pub fn is_placed_by_size(rows: &DirectoryRows) -> bool {
-    rows.members().count() > SHARD_REPLICAS && Feature::Zones.is_in(rows.active_format)
+    rows.members().count() > SHARD_REPLICAS
 }
 
 async fn request(context: &NodeContext, node: NodeId) -> Option<Usage> {

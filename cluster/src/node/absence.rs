@@ -7,14 +7,14 @@ use crate::node::context::NodeContext;
 use crate::runtime::{Instant, beat};
 use faults::Fault;
 use model::directory::DirectoryCommand;
-use model::{Command, Feature, GroupId};
+use model::{Command, GroupId};
 
 /// Keeps the directory's log growing, so that two histories differ there in entries that both sides have applied.
 /// An idle cluster would have no evidence that the last entry of a shard was acknowledged. Never returns.
 pub async fn write_noops(context: &NodeContext) {
     loop {
         beat(ABSENCE_NOOP_INTERVAL).await;
-        if context.leads(GroupId::DIRECTORY) && may_diverge(context).await && !faults::planted(Fault::NoopsSkipped) {
+        if context.leads(GroupId::DIRECTORY) && may_diverge(context) && !faults::planted(Fault::NoopsSkipped) {
             // The next one follows whatever the outcome.
             let _ = context.propose_own(Command::Noop, Instant::now() + ABSENCE_NOOP_INTERVAL).await;
         }
@@ -24,7 +24,7 @@ pub async fn write_noops(context: &NodeContext) {
 /// Precedes the creation of accounts. A shard may outlive a history of the directory, so an id that two histories
 /// had assigned would give one account the mail and the rights of another.
 pub async fn skip_account_ids(context: &NodeContext, deadline: Instant) -> Result<(), ProposeError> {
-    if !may_diverge(context).await || faults::planted(Fault::AccountIdsReused) {
+    if !may_diverge(context) || faults::planted(Fault::AccountIdsReused) {
         return Ok(());
     }
     match context.propose_own(Command::Directory(DirectoryCommand::SkipAccountIds), deadline).await {
@@ -35,6 +35,7 @@ pub async fn skip_account_ids(context: &NodeContext, deadline: Instant) -> Resul
     }
 }
 
-async fn may_diverge(context: &NodeContext) -> bool {
-    context.peer_client.lacks_testimony() && Feature::SickNodes.is_in(context.directory.active_format().await)
+/// Below the floor the old release may still return, and it does not know these entries.
+fn may_diverge(context: &NodeContext) -> bool {
+    context.peer_client.lacks_testimony() && context.is_at_floor()
 }

@@ -30,7 +30,7 @@ use faults::Fault;
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
-use model::{Command, Entry, Feature, GroupId, NodeId, OperationId, Reply, hex};
+use model::{Command, Entry, GroupId, NodeId, OperationId, Reply, hex};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use storage::Store;
@@ -101,9 +101,8 @@ impl NodeContext {
 
     /// Proposes an entry and waits until it is applied, until the deadline or the loss of the group's quorum.
     pub async fn propose_entry(&self, group: GroupId, entry: Entry, deadline: Instant) -> Result<Reply, ProposeError> {
-        let is_in_doubt = self.clock.trusted_now().is_none()
-            && self.directory.last_rows().is_some_and(|rows| Feature::SickNodes.is_in(rows.active_format))
-            && !faults::planted(Fault::DoubtedClockForgets);
+        let is_in_doubt =
+            self.clock.trusted_now().is_none() && self.is_at_floor() && !faults::planted(Fault::DoubtedClockForgets);
         let proposal = Proposal::new(if is_in_doubt { entry.with_clock_in_doubt() } else { entry });
         let bytes = proposal.encoded().len();
         let permits = u32::try_from(bytes).ok().filter(|_| bytes <= ENTRY_BYTES_MAX);

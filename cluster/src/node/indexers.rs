@@ -3,7 +3,7 @@
 
 use crate::node::handle::Cluster;
 use crate::replicas::DirectoryRows;
-use model::{Feature, GroupId, NodeId};
+use model::{GroupId, NodeId};
 
 /// Nodes that take their ranks in rotation. With more, too few shards are left for each rank, and a hash does better.
 const ROTATED_NODES_MAX: usize = 8;
@@ -16,10 +16,9 @@ impl Cluster {
 }
 
 impl DirectoryRows {
-    /// The full nodes with a replica of `shard`, the indexer first, whether they are up or not. Empty while the active
-    /// format admits nodes that search only their own index: then every replica indexes.
+    /// The full nodes with a replica of `shard`, the indexer first, whether they are up or not.
     pub fn indexers(&self, shard: GroupId) -> Vec<NodeId> {
-        let Some(row) = self.groups.get(&shard).filter(|_| Feature::Indexers.is_in(self.active_format)) else {
+        let Some(row) = self.groups.get(&shard) else {
             return Vec::new();
         };
         let mut order = self.ranking(shard);
@@ -66,7 +65,6 @@ mod tests {
         DirectoryRows {
             nodes: (1..=nodes).map(|id| (NodeId(id), node.clone())).collect(),
             groups: (0..=SHARDS).map(|id| (GroupId(id), group.clone())).collect(),
-            active_format: Feature::Indexers.since(),
             ..DirectoryRows::default()
         }
     }
@@ -111,11 +109,5 @@ mod tests {
         rows.zones.names.insert(NodeId(2), "near".to_owned());
         rows.zones.preferred = Some("near".to_owned());
         assert_eq!(indexed_by(&rows, 2), SHARDS as usize);
-    }
-
-    #[test]
-    fn there_is_no_indexer_while_old_nodes_may_be_members() {
-        let rows = DirectoryRows { active_format: Feature::Indexers.since() - 1, ..rows(3, &[1, 2, 3]) };
-        assert!(orders(&rows).iter().all(Vec::is_empty));
     }
 }

@@ -9,7 +9,7 @@ use crate::watch::Subscription;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::directory::zones::Zones;
 use model::directory::{account_ids, view, witnesses};
-use model::{AccountId, Feature, GroupId, NodeId, ReadError, UnixMillis};
+use model::{AccountId, GroupId, NodeId, ReadError, UnixMillis};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -94,11 +94,6 @@ impl DirectoryRows {
         self.nodes.iter().filter(|(_, row)| row.is_member()).map(|(node, row)| (*node, row))
     }
 
-    /// Whether a node is known to run a release without a feature.
-    pub fn lacks(&self, node: NodeId, feature: Feature) -> bool {
-        self.nodes.get(&node).is_some_and(|row| !feature.is_in(row.facts.format))
-    }
-
     /// The state of a node in the directory.
     pub fn state(&self, node: NodeId) -> Option<NodeState> {
         self.nodes.get(&node).map(|row| row.state)
@@ -141,12 +136,6 @@ impl Directory {
                 None
             }
         }
-    }
-
-    /// The active format; 1 while no rows have been read. It is never lowered, so what was read last holds while the replica here is
-    /// rebuilt.
-    pub async fn active_format(&self) -> u32 {
-        self.rows().await.or_else(|| self.last_rows()).map_or(1, |rows| rows.active_format)
     }
 
     /// The rows that were read last. Reads memory only.

@@ -123,6 +123,7 @@ impl Node {
             node: id,
             handler,
             network: None,
+            reach: crate::transport::Reach::PreviousRelease,
         };
         let transport = Transport::bind(options).await.unwrap();
         shared.connect(transport.clone());

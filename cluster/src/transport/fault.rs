@@ -42,8 +42,12 @@ pub enum LinkFault {
 impl LinkFault {
     /// The cause of a failed handshake with `address`.
     pub(super) fn of_handshake(address: SocketAddr, error: &ConnectionError) -> Self {
+        let no_common_protocol = TransportErrorCode::crypto(rustls::AlertDescription::NoApplicationProtocol.into());
         match error {
             ConnectionError::TimedOut => LinkFault::NoAnswer(address.to_string()),
+            ConnectionError::ConnectionClosed(close) if close.error_code == no_common_protocol => {
+                LinkFault::Other(format!("the node at {address} runs another release; install the same on all nodes"))
+            }
             _ if is_tls_alert(error) => LinkFault::WrongKey(address),
             _ => LinkFault::Other(format!("{address}: {}", describe(error))),
         }

@@ -35,6 +35,7 @@ pub use fault::LinkFault;
 pub use frame::{Duplex, FrameReceiver, FrameSender};
 pub use handler::Handler;
 pub use peer::{Peer, PeerStatus};
+pub use protocol::Reach;
 pub use quic::dial::resolve;
 pub use quic::join_handshake::{Contact, join_request};
 pub use service::{Lane, Service};
@@ -80,6 +81,8 @@ pub struct TransportOptions {
     pub handler: Arc<dyn Handler>,
     /// A custom network; QUIC when there is none.
     pub network: Option<Arc<dyn Network>>,
+    /// The releases that it talks to.
+    pub reach: Reach,
 }
 
 /// This node's end of every connection. Clones share it.
@@ -102,13 +105,13 @@ enum Backend {
 impl Transport {
     /// Opens the cluster port. No peer can connect or be called before [`Self::set_peers`].
     pub async fn bind(options: TransportOptions) -> Result<Transport, TransportError> {
-        let TransportOptions { bind, socket, authority, node, handler, network } = options;
+        let TransportOptions { bind, socket, authority, node, handler, network, reach } = options;
         let key = authority.node_key_hash();
         let over = |backend| Transport { node, backend, witnesses: Arc::default(), key, detours: Arc::default() };
         if let Some(network) = network {
             return Ok(over(Backend::Custom(network.bind(bind, node, key, handler)?)));
         }
-        let server = quic::settings::server(&authority)?;
+        let server = quic::settings::server(&authority, reach)?;
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
         let socket = socket.map_err(|error| TransportError::Bind { address: bind, error })?;
         let endpoint = quic::settings::endpoint(&authority)?;
@@ -116,7 +119,7 @@ impl Transport {
         let endpoint = endpoint.map_err(|error| TransportError::Bind { address: bind, error })?;
         let (instance, rejections) = (Instance::draw()?, Arc::<Rejections>::default());
         let quic = Arc::new(QuicTransport {
-            dialer: Dialer::new(endpoint.clone(), &authority, instance, rejections.clone())?,
+            dialer: Dialer::new(endpoint.clone(), &authority, reach, instance, rejections.clone())?,
             endpoint,
             authority,
             handler,

@@ -38,35 +38,35 @@ pub enum Service {
     Notice = 17,
     /// A call: the number of message files that the node could not create or delete, by group.
     DeferredNames = 18,
-    /// A call: a question between the services on the nodes, which is opaque here. Nodes of earlier releases refuse it.
+    /// A call: a question between the services on the nodes, which is opaque here.
     Question = 19,
-    /// A call: scrubbing, and the replacement of damaged replicas. Nodes before format 13 refuse it.
+    /// A call: scrubbing, and the replacement of damaged replicas.
     Scrub = 20,
-    /// A call: verify bodies whose copies the caller is about to erase. Nodes before format 13 refuse it.
+    /// A call: verify bodies whose copies the caller is about to erase.
     Handover = 21,
-    /// A call: the health of the node. Nodes before format 19 refuse it.
+    /// A call: the health of the node.
     Health = 22,
-    /// A call: the node's time. Nodes before format 19 refuse it.
+    /// A call: the node's time.
     Clock = 23,
-    /// A call: what the node knows about the history of the caller's replicas. Nodes before format 19 refuse it.
+    /// A call: what the node knows about the history of the caller's replicas.
     History = 24,
-    /// A call: attempts of senders whose outcome is unknown. Nodes before format 19 refuse it.
+    /// A call: attempts of senders whose outcome is unknown.
     Abandoned = 25,
     /// A bulk stream: the whole state of a group, for a replica that is replaced by it.
     Replace = 26,
-    /// A bulk stream: work on a shard, and its answers. Nodes before format 19 refuse it.
+    /// A bulk stream: work on a shard, and its answers.
     Delegate = 27,
-    /// A call: the size of the node's disk and of its shards. Nodes before format 19 refuse it.
+    /// A call: the size of the node's disk and of its shards.
     Usage = 28,
-    /// A call: a pulse, or the repetition of a `History` call by its fingerprint. Nodes before format 19 refuse it.
+    /// A call: a pulse, or the repetition of a `History` call by its fingerprint.
     Rest = 29,
-    /// A call of a witness: up to which log index are the node's files synced? Nodes before format 19 refuse it.
+    /// A call of a witness: up to which log index are the node's files synced?
     Confirm = 30,
-    /// A call of a witness: which full replicas remain where it was dropped? Nodes before format 19 refuse it.
+    /// A call of a witness: which full replicas remain where it was dropped?
     Placement = 31,
-    /// A call: probes a link, and exchanges the state of both nodes' links. Nodes before format 20 refuse it.
+    /// A call: probes a link, and exchanges the state of both nodes' links.
     Links = 32,
-    /// A stream: carries another one on the control lane, around a broken link. Nodes before format 20 refuse it.
+    /// A stream: carries another one on the control lane, around a broken link.
     Detour = 33,
     /// A bulk stream: the same for the bulk lane.
     BulkDetour = 34,

@@ -76,7 +76,7 @@ pub struct DeletedPage {
     /// Events and contacts that a selection without a kind has restored or erased.
     #[serde(default)]
     pub resources: u64,
-    /// The events among them; `None` from a node of an earlier release.
+    /// The events among them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub events: Option<u64>,
     /// What else a restore has left out, or switched off.

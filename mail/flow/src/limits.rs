@@ -47,11 +47,6 @@ pub const LINEAGE_HEADER_BYTES_MAX: usize = 64 * 1024;
 /// How far the origin that a message names may be in the future. It dates an operation, and one that is days ahead would
 /// hide lost operations from the check for old data.
 pub const LINEAGE_LEAD_MS_MAX: u64 = 10 * 60 * 1000;
-/// A message dated up to this long after the activation of format 19 may have been seen before it: a redirect is dated
-/// by its origin, and clocks differ.
-pub const NUMBERED_MARGIN_MS: u64 = LINEAGE_LEAD_MS_MAX + 5 * 60 * 1000;
-/// The numbers that are searched for what a node of format 18 has sent: more than the redirects of one run.
-pub const NUMBERED_PLACES_MAX: usize = 128;
 /// How long after its acceptance a message's waiting copies, redirects and reports are recorded in mailboxes: longer
 /// than mail is held, scheduled or retried.
 pub const HANDOVER_RECORD_MS: u64 = 400 * 24 * 3600 * 1000;

@@ -88,8 +88,6 @@ pub const ORPHAN_CHECKS_PER_CHANGE: u64 = 8;
 pub const INDEXED_CONTACTS_MAX: usize = 500_000;
 /// Entries that reap one removed account before the rest is left to the next start: over ten million messages.
 pub const REAP_ENTRIES_MAX: usize = 100_000;
-/// How often a node looks whether every other one has its release.
-pub const FORMAT_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// Accounts to index that are looked up together.
 pub const INDEX_ACCOUNTS_AT_ONCE: usize = 1_000;
 /// How often it looks in vain before it stops; the first two looks may coincide. Proposals of before the format rose

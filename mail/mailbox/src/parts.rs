@@ -9,12 +9,11 @@ use super::undo::{self, Made};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
 use mail_core::accounts::Account;
 use mail_core::delegation::Query;
-use mail_core::replication::format::supports;
 use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
-use model::{AccountId, Feature, FolderId, Read, ReadError, Reply, Uid, UidSet};
-use protocols_base::store::{Limit, StoreError};
+use model::{AccountId, FolderId, Read, ReadError, Reply, Uid, UidSet};
+use protocols_base::store::StoreError;
 use protocols_imap::store::Copied;
 use serde::{Deserialize, Serialize};
 
@@ -117,11 +116,6 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
     let Transfer { source, destination, remove } = transfer;
     let (account, proposer) = (owner.id, &mailboxes.proposer);
     let copy = (!remove && parts.len() > 1).then(|| proposer.operation());
-    if copy.is_some() && !supports(&proposer.cluster, Feature::CopyParts).await.map_err(|_| StoreError::Unavailable)? {
-        // A node of the release before does not know parts of a COPY: one entry, as there.
-        let uids = UidSet::from_ranges(parts.iter().flat_map(|part| part.ranges().iter().copied()));
-        return copied(change(MailboxCommand::Copy { account, source, destination, uids, remove }).await?);
-    }
     let last = parts.len().saturating_sub(1);
     let mut all = Copied::default();
     for (at, uids) in parts.into_iter().enumerate() {
@@ -152,8 +146,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
 /// Appends all messages or none; returns the folder's UIDVALIDITY and their UIDs in order.
 ///
 /// # Errors
-/// As [`Mailboxes::change`]; `Unknown` if only the first parts are stored; `Exceeded` for more than one entry while a
-/// node has a release that does not know parts.
+/// As [`Mailboxes::change`]; `Unknown` if only the first parts are stored.
 pub async fn append(
     mailboxes: &Mailboxes,
     owner: &Account,
@@ -165,9 +158,6 @@ pub async fn append(
         return appended(
             mailboxes.change_unordered(owner, MailboxCommand::Append { account, folder, messages }).await?,
         );
-    }
-    if !supports(&proposer.cluster, Feature::AppendParts).await.map_err(|_| StoreError::Unavailable)? {
-        return Err(Limit::new(APPENDED_AT_ONCE_MAX, "messages in one APPEND until all nodes are upgraded").into());
     }
     let more = Usage { bytes: messages.iter().map(|new| new.body.size).sum(), messages: messages.len() as u64 };
     mailboxes.check_room(owner, more).await?;

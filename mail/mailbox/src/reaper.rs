@@ -2,13 +2,11 @@
 //! Started after every DELETE; `upkeep::reaper` finishes what a crash interrupts.
 
 use crate::limits::{FILES_PER_ENTRY, PROPOSAL_DEADLINE, REAP_RETRY_WAIT};
-use cluster::Cluster;
 use mail_core::accounts::Proposer;
-use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::rules::by_latest_rules;
 use model::mailbox::MailboxCommand;
-use model::{AccountId, Feature, GroupId, Reply};
+use model::{AccountId, GroupId, Reply};
 
 /// Reaps in the background until nothing of the account is left to reap.
 pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
@@ -16,16 +14,12 @@ pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
 }
 
 pub async fn reap(proposer: &Proposer, shard: GroupId, account: AccountId) {
-    repeat(proposer, shard, next_step(&proposer.cluster, account).await).await;
+    repeat(proposer, shard, next_step(account)).await;
 }
 
 /// The command that reaps the next piece of an account.
-pub(crate) async fn next_step(cluster: &Cluster, account: AccountId) -> MailboxCommand {
-    if supports_if_known(cluster, Feature::CopyParts).await {
-        MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }
-    } else {
-        MailboxCommand::Reap { account }
-    }
+pub(crate) fn next_step(account: AccountId) -> MailboxCommand {
+    MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }
 }
 
 /// Proposes `command` until it says that nothing is left to do.

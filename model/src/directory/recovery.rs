@@ -7,12 +7,12 @@ use crate::format::Feature;
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
-use crate::txn::{Read, ReadError, Txn};
+use crate::txn::{ReadError, Txn};
 use serde::{Deserialize, Serialize};
 
 /// The counter that holds the active format.
 pub const FORMAT_COUNTER: &str = "format";
-/// The counter that holds the time of [`format_19_since`].
+/// The counter that holds when format 19 became active. Only 0.13 and 0.14 read it, but old entries keep their effect.
 const FORMAT_19_COUNTER: &str = "format 19 since";
 
 /// A cluster that lost its quorum for good goes on with one of its nodes.
@@ -79,9 +79,4 @@ pub fn activate(txn: &mut dyn Txn, now: UnixMillis, format: u32) -> Result<Reply
     }
     raise(txn, FORMAT_COUNTER, u64::from(format))?;
     Ok(Reply::Done)
-}
-
-/// When format 19 became active; `None` until then. 0 if the cluster never ran Sieve scripts in an earlier format.
-pub fn format_19_since(from: &dyn Read) -> Result<Option<UnixMillis>, ReadError> {
-    view::supports(from, Feature::SickNodes)?.then(|| view::counter(from, FORMAT_19_COUNTER)).transpose()
 }

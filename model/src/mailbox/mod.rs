@@ -83,10 +83,6 @@ pub enum Rules {
 }
 
 impl Rules {
-    /// The feature of the last rules that a proposer must not miss. An undelete or the deletion of a card must
-    /// not miss those of format 19 either; for other commands they only add hints for a salvage.
-    pub const REQUIRED_FEATURE: Feature = Feature::Undelete;
-
     /// The latest rules that a format has.
     pub const fn of_format(format: u32) -> Rules {
         if Feature::ReapCursor.is_in(format) {

@@ -13,7 +13,6 @@ pub use directory::{access_commands, directory_commands, member_commands, sync, 
 pub use shard::{mailbox_commands, queue_commands};
 pub use spam::spam_commands;
 
-use model::mailbox::Rules;
 use model::{Feature, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
@@ -113,10 +112,10 @@ fn every_command_is_gated_by_the_format_that_introduced_it() {
 }
 
 #[test]
-fn the_required_feature_of_rules_is_that_of_their_last_variant_before_the_hints() {
+fn no_proposer_can_miss_rules() {
     let mut encoded = Encoded::default();
     shard::encode(&mut encoded);
     let formats = encoded.0.iter().filter(|(name, _)| name.starts_with("Rules::")).map(|(_, (since, _))| *since);
-    // Those of format 20 only make reaping faster, so a proposer may miss them too.
-    assert_eq!(formats.filter(|since| ![19, 20].contains(since)).max(), Some(Rules::REQUIRED_FEATURE.since()));
+    // A directory may lag, so for rules above the floor `by_latest_rules` would have to confirm the format.
+    assert!(formats.max().unwrap() <= model::FLOOR);
 }

@@ -205,8 +205,7 @@ impl Intake {
 
     /// Before the last batch of an mbox folder is copied, so that an interrupted run leaves no tail unrecorded.
     fn record_tail(&mut self, source: &mut dyn Source, at: usize, batch: &[Item]) -> Result<(), Stop> {
-        if self.node.is_leased()
-            && let Some((growth, last)) = self.record.folder.growth.as_ref().zip(batch.last())
+        if let Some((growth, last)) = self.record.folder.growth.as_ref().zip(batch.last())
             && let Some((keys, hash)) = growth.tail(source, at, last)?
         {
             self.settle()?;

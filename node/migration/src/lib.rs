@@ -43,7 +43,7 @@ mod source_renames;
 
 pub use bundle::Bundle;
 pub use calendars::{CalendarFiles, Target, books, import_server};
-pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
+pub use export::{ExportFormat, Occupant, export, mark};
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::Intake;
 pub use lock::{ImportLock, open_for_import};

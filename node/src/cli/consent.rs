@@ -9,7 +9,7 @@ use super::operation::status::duration;
 use super::run::call;
 use super::time::period;
 use mail_api::admin::{Descriptor, Retained, Risk, command};
-use node_server::admin::{Client, ClientError};
+use node_server::admin::Client;
 use node_server::terminal::printable::printable;
 use std::io::{self, BufRead, IsTerminal};
 use std::path::Path;
@@ -91,7 +91,9 @@ pub fn ask_for_history(data: &Path, consent: Consent, command: &Descriptor) -> R
         return Ok(());
     }
     let (kept, consequence) = match retained {
-        Retained::Backups => (backup_retention(data)?, format!("Restores will reach back only {}.", period(seconds))),
+        Retained::Backups => {
+            (call(data, command::BackupRetention)?, format!("Restores will reach back only {}.", period(seconds)))
+        }
         Retained::DeletedMail => {
             let kept = call(data, command::UndeleteRetention { seconds: None })?;
             (Some(kept), format!("Mail that was deleted more than {} ago will be erased for good.", duration(seconds)))
@@ -103,64 +105,10 @@ pub fn ask_for_history(data: &Path, consent: Consent, command: &Descriptor) -> R
     require(consent, &consequence)
 }
 
-fn backup_retention(data: &Path) -> Result<Option<u64>, Failure> {
-    match call(data, command::BackupRetention) {
-        // A node of 0.12.3 or earlier lacks the command, and closes the connection.
-        Err(Failure::Client(ClientError::Broken(_))) => {
-            Ok(call(data, command::Status)?.backup.map(|backup| backup.keep_seconds))
-        }
-        kept => kept,
-    }
-}
-
 /// Says what will happen and reads one line.
 pub fn is_confirmed(consequence: &str) -> io::Result<bool> {
     eprint!("{consequence}\nType {ANSWER} to continue: ");
     let mut answer = String::new();
     io::stdin().lock().read_line(&mut answer)?;
     Ok(answer.trim() == ANSWER)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use mail_api::admin::{BackupStatus, Command, StatusReport};
-    use node_server::admin::SOCKET_NAME;
-    use serde_json::{Value, json};
-    use std::io::{Read, Write};
-    use std::os::unix::net::UnixListener;
-
-    /// Closes each connection whose command is not `status`, and ends with the first whose command is.
-    fn serve_only_status(listener: &UnixListener, report: &StatusReport) {
-        loop {
-            let mut stream = listener.accept().unwrap().0;
-            let mut length = [0; 4];
-            stream.read_exact(&mut length).unwrap();
-            let mut request = vec![0; u32::from_be_bytes(length) as usize];
-            stream.read_exact(&mut request).unwrap();
-            if serde_json::from_slice::<Value>(&request).unwrap()["command"] == "status" {
-                let response = json!({ "version": 1, "result": command::Status::encode(report) }).to_string();
-                stream.write_all(&u32::try_from(response.len()).unwrap().to_be_bytes()).unwrap();
-                return stream.write_all(response.as_bytes()).unwrap();
-            }
-        }
-    }
-
-    #[test]
-    fn a_node_of_an_earlier_release_tells_the_retention_in_its_status() {
-        let backup = BackupStatus {
-            target: "/backup".into(),
-            paused: false,
-            saved_until: None,
-            age_seconds: None,
-            every_seconds: 60,
-            keep_seconds: 3_600,
-            problem: None,
-        };
-        let report = StatusReport { backup: Some(backup), ..StatusReport::default() };
-        let data = tempfile::tempdir().unwrap();
-        let listener = UnixListener::bind(data.path().join(SOCKET_NAME)).unwrap();
-        std::thread::spawn(move || serve_only_status(&listener, &report));
-        assert_eq!(backup_retention(data.path()).ok(), Some(Some(3_600)));
-    }
 }

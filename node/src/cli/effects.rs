@@ -7,7 +7,7 @@ use super::people::address;
 use super::{consent, listing};
 use clap::Args;
 use mail_api::admin::{AddressChange, ChangeReport, Command, EffectChange, EffectKind, Effects};
-use node_server::admin::{Client, ClientError};
+use node_server::admin::Client;
 
 /// For a command that lists its effects.
 #[derive(Clone, Copy, Debug, Args)]
@@ -31,15 +31,12 @@ pub struct ChangeOptions {
     pub listing: Listing,
 }
 
-/// The dry run for a question. `None` if nobody is asked, or if the node still runs a release that lacks it.
+/// The dry run for a question. `None` if nobody is asked.
 pub fn rehearse<C: Command>(client: &mut Client, consent: Consent, dry_run: C) -> Result<Option<C::Reply>, Failure> {
     if !consent::is_asked(consent) {
         return Ok(None);
     }
-    match client.call(dry_run) {
-        Err(ClientError::Broken(_)) => Ok(None),
-        reply => Ok(Some(reply?)),
-    }
+    Ok(Some(client.call(dry_run)?))
 }
 
 /// Whether more may happen than that addresses begin to work.

@@ -13,7 +13,7 @@ pub fn show_domain(client: &mut Client, name: String, how: Listing) -> Result<Ex
     if how.json { listing::json(&inventory) } else { listing::print(&text(&inventory.items)) }
 }
 
-/// Prints its warnings. `None` if it cannot be read, as from a node of an earlier release.
+/// Prints its warnings. `None` if it cannot be read.
 pub fn of_account(client: &mut Client, address: &str, references_only: bool) -> Option<Vec<InventoryItem>> {
     let command = command::AccountInventory { address: address.to_owned(), references_only };
     let Inventory { items, warnings } = client.call(command).ok()?;

@@ -6,7 +6,6 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use indicatif::HumanBytes;
 use mail_api::admin::AccountOrder;
 use mail_core::hold_reason::HoldReason;
-use mail_core::trace::sentence;
 use node_server::admin::{
     AccessItem, AccountItem, AliasItem, DomainItem, GroupItem, QueueItem, QuotaItem, ReceivedReports, ReportItem,
     SendingLimitItem, SieveFailureItem, TraceReport,
@@ -39,8 +38,7 @@ pub fn domains(items: &[DomainItem], how: Listing) -> Result<Exit, Failure> {
 /// Accounts.
 pub fn accounts(items: &[AccountItem], how: Listing) -> Result<Exit, Failure> {
     let row = |item: &AccountItem| {
-        // Nodes of earlier releases send only `admin`.
-        let role = item.role.as_ref().map(ToString::to_string).or(item.admin.then(|| "admin".to_owned()));
+        let role = item.role.as_ref().map(ToString::to_string);
         let role = Vec::from_iter(role.into_iter().chain(item.shared.then(|| "shared".to_owned()))).join(" ");
         let login = item.sources.iter().map(String::as_str).chain((!item.enabled).then_some("disabled"));
         let login = Vec::from_iter(login).join(" ");
@@ -164,9 +162,7 @@ pub fn trace(report: &TraceReport, how: Listing) -> Result<Exit, Failure> {
             id = &item.id;
             let _ = writeln!(text, "{}", printable(id));
         }
-        // Until its restart after an upgrade, the node may be one that sends no text.
-        let said = if item.text.is_empty() { &sentence(&item.event, &item.details) } else { &item.text };
-        let line = format!("{}  {}  {said}", item.at, item.node);
+        let line = format!("{}  {}  {}", item.at, item.node, item.text);
         let _ = writeln!(text, "  {}", printable(line.trim_end()));
     }
     print_raw(if text.is_empty() { "no matching events found\n" } else { &text })

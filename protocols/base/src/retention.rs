@@ -30,8 +30,6 @@ pub enum Selector {
 /// The site's settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Defaults {
-    /// Whether all nodes know choices and `folders`. Neither can be used before.
-    pub is_supported: bool,
     /// `folder-retention`, in seconds.
     pub folders: Vec<(Selector, u64)>,
     /// `junk-retention`, while it has an effect.
@@ -66,9 +64,8 @@ impl Defaults {
         if !may_expire(folder.special_use) {
             return None;
         }
-        let default = |wanted: Selector| {
-            self.folders.iter().find(|(selector, _)| self.is_supported && *selector == wanted).map(|item| item.1)
-        };
+        let default =
+            |wanted: Selector| self.folders.iter().find(|(selector, _)| *selector == wanted).map(|item| item.1);
         let by_precedence = [
             (days.map(|days| u64::from(days) * DAY_SECONDS), Source::Owner),
             (default(Selector::Name(folder.name.clone())), Source::Name),

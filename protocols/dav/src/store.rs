@@ -37,11 +37,6 @@ pub trait Store {
     fn directory(&self) -> Result<Option<&Book>, Error> {
         Ok(None)
     }
-
-    /// Whether the active format has [`model::Feature::Subscriptions`].
-    fn has_subscriptions(&self) -> bool {
-        false
-    }
 }
 
 /// An account of which only collections are listed. Nothing may be planned on it.

@@ -85,7 +85,7 @@ impl Capability {
 
 /// What the server says of a capability; `None` when it does not have it.
 pub(super) fn offered(capability: Capability, server: &str, push_key: Option<&str>, limits: Limits) -> Option<Value> {
-    let Limits { message_bytes_max, has_dav, .. } = limits;
+    let Limits { message_bytes_max, .. } = limits;
     Some(match capability {
         Capability::Core => json!({
             "maxSizeUpload": message_bytes_max,
@@ -103,7 +103,7 @@ pub(super) fn offered(capability: Capability, server: &str, push_key: Option<&st
         }
         Capability::WebPushVapid => json!({ "applicationServerKey": push_key? }),
         Capability::Sieve => json!({ "implementation": "mailnode" }),
-        Capability::Calendars => has_dav.then(|| json!({}))?,
+        Capability::Calendars => json!({}),
         Capability::Mail
         | Capability::Submission
         | Capability::Vacation
@@ -118,7 +118,7 @@ pub(super) fn offered(capability: Capability, server: &str, push_key: Option<&st
 
 /// What a capability allows with the account; `None` when it has no methods.
 pub(super) fn permitted(capability: Capability, limits: Limits) -> Option<Value> {
-    let Limits { message_bytes_max, redirects_max, has_dav } = limits;
+    let Limits { message_bytes_max, redirects_max } = limits;
     Some(match capability {
         Capability::Mail => json!({
             "maxMailboxesPerEmail": null,
@@ -137,7 +137,7 @@ pub(super) fn permitted(capability: Capability, limits: Limits) -> Option<Value>
                 "FUTURERELEASE": [], "DSN": [], "SIZE": [message_bytes_max.to_string()], "8BITMIME": [], "SMTPUTF8": [],
             },
         }),
-        Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": has_dav }),
+        Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": true }),
         Capability::Sieve => json!({
             "maxSizeScriptName": SCRIPT_NAME_BYTES_MAX,
             // A script arrives as an upload.
@@ -156,12 +156,12 @@ pub(super) fn permitted(capability: Capability, limits: Limits) -> Option<Value>
         }),
         Capability::Core | Capability::Vacation | Capability::Quota => json!({}),
         Capability::MaskedEmail => json!({}),
-        Capability::Calendars if has_dav => json!({
+        Capability::Calendars => json!({
             "maxCalendarsPerEvent": 1,
             "maxParticipantsPerEvent": ATTENDEES_PER_INSTANCE_MAX,
             "mayCreateCalendar": true,
         }),
-        Capability::Calendars | Capability::WebSocket | Capability::WebPushVapid => return None,
+        Capability::WebSocket | Capability::WebPushVapid => return None,
     })
 }
 

@@ -306,9 +306,6 @@ impl Exchange {
         if !self.is_lenient && !self.using.contains(&capability) {
             return Err(unknown(format!("{} needs {} in using", call.method, capability.uri())));
         }
-        if capability == Capability::Calendars && !store.has_dav() {
-            return Err(unknown("calendars start when all nodes are upgraded".to_owned()));
-        }
         check_twice(&call.arguments)?;
         let mut arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
         let (argument, missing, unsupported) = match call.method.ends_with("/copy") {

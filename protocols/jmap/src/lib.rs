@@ -54,7 +54,6 @@ pub mod vcard;
 pub mod websocket;
 
 pub use batch::{Batch, Effect, Needs, Progress};
-pub use blob_methods::upload_quota_text;
 pub use capability::Capability;
 pub use email::create::NewEmail;
 pub use email::index::EmailIndex;

@@ -41,10 +41,6 @@ pub trait ObjectType: 'static {
     /// The object that is there though nobody has made it, with its id.
     fn given(store: &dyn Store) -> (&'static str, Members);
 
-    fn may_create(_store: &dyn Store) -> bool {
-        Self::ONLY_ONE.is_none()
-    }
-
     fn new_id(store: &dyn Store) -> String {
         hex::encode(&store.random())
     }
@@ -413,8 +409,8 @@ pub fn encoded(object: &Members) -> bytes::Bytes {
 }
 
 fn create<T: ObjectType>(store: &dyn Store, mut members: Members) -> Result<Members, SetError> {
-    if !T::may_create(store) {
-        return Err(SetError::new(T::ONLY_ONE.unwrap_or("forbidden"), "only one object of this type can exist"));
+    if let Some(refusal) = T::ONLY_ONE {
+        return Err(SetError::new(refusal, "only one object of this type can exist"));
     }
     let mut invalid = Invalid::of_create(&mut members, T::PROPERTIES);
     let object = patched::<T>(T::given(store).1, members)?;

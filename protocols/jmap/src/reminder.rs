@@ -65,10 +65,6 @@ pub(super) fn set(
     match (until, store.guest()) {
         (None, Some(_)) => return Ok(None),
         (Some(_), Some(_)) => return Err(SetError::new("forbidden", "only the owner may set a reminder")),
-        // An older leader would drop the time.
-        (Some(_), None) if !store.has_reminders() => {
-            return Err(SetError::new("forbidden", "reminders are available once all nodes are upgraded"));
-        }
         _ => {}
     }
     if let EmailChange::Update { keywords, .. } = change {

@@ -35,8 +35,6 @@ pub struct Limits {
     pub message_bytes_max: u64,
     /// `sieve-redirects`.
     pub redirects_max: usize,
-    /// See [`super::Store::has_dav`].
-    pub has_dav: bool,
 }
 
 /// The resource for the owner of an account. `server` is where the client reaches this server, `push_key` the public key with which it
@@ -96,15 +94,14 @@ pub fn resource(
 
 /// The state of the resource. It changes with the shared accounts, the limits and the key (RFC 9749 section 5).
 pub fn state(account: AccountId, shared: &Shared, push_key: Option<&str>, limits: Limits) -> String {
-    let Limits { message_bytes_max, redirects_max, has_dav } = limits;
-    let books = if has_dav { "-books" } else { "" };
+    let Limits { message_bytes_max, redirects_max } = limits;
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
     let line = |one: &SharedAccount| format!("{} {} {}", one.id.0, one.is_read_only, one.address);
     let calendars = shared.calendars.iter().map(|one| format!("calendars {}", line(one)));
     let shared: Vec<_> = shared.mail.iter().map(line).chain(calendars).collect();
     format!(
-        "{}-8{key}-{message_bytes_max:x}-{redirects_max:x}{books}-{:x}",
+        "{}-8{key}-{message_bytes_max:x}-{redirects_max:x}-books-{:x}",
         ids::account(account),
         fingerprint(&shared.join("\n"))
     )

@@ -79,16 +79,6 @@ pub trait Store {
         None
     }
 
-    /// Whether the active format has [`model::Feature::Reminders`].
-    fn has_reminders(&self) -> bool {
-        false
-    }
-
-    /// Whether the active format has [`model::Feature::Dav`], and with it several address books.
-    fn has_dav(&self) -> bool {
-        false
-    }
-
     /// What the full-text index answers to a condition; `None` when it cannot help, and messages have to be read.
     fn search(&self, _condition: &Condition) -> Option<Indexed> {
         None

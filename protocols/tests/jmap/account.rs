@@ -37,8 +37,6 @@ pub struct Account {
     pub owner: Owner,
     /// The time, in milliseconds.
     pub now: u64,
-    pub has_dav: bool,
-    pub has_reminders: bool,
     random: Cell<u8>,
 }
 
@@ -297,15 +295,7 @@ impl Store for Account {
     fn retention_defaults(&self) -> protocols_base::retention::Defaults {
         use protocols_base::retention::{Defaults, Selector};
         let folders = vec![(Selector::Role(model::mailbox::row::SpecialUse::Trash), 7 * 86_400)];
-        Defaults { is_supported: true, folders, junk_seconds: None }
-    }
-
-    fn has_reminders(&self) -> bool {
-        self.has_reminders
-    }
-
-    fn has_dav(&self) -> bool {
-        self.has_dav
+        Defaults { folders, junk_seconds: None }
     }
 
     fn redirects_max(&self) -> usize {

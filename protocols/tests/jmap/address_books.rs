@@ -1,7 +1,7 @@
 //! Several address books, as JMAP and CardDAV see them.
 
 use super::account::{ANN, Account};
-use super::card_mirror::{DAVX5, card, catch_up, edit, put, restore, served, stored, with_dav};
+use super::card_mirror::{DAVX5, card, catch_up, edit, put, restore, served, stored};
 use model::mailbox::MailboxCommand;
 use model::mailbox::dav::{self, MemberChange};
 use model::mailbox::journal::Kind;
@@ -27,7 +27,7 @@ fn books(account: &mut Account) -> Vec<String> {
 
 #[test]
 fn a_book_is_created_filled_and_destroyed() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let cards =
         json!({ "a": { "uid": "a", "addressBookIds": { "#k": true } }, "b": { "addressBookIds": { "x": true } } });
     let responses = account.request(json!([
@@ -54,7 +54,7 @@ fn a_book_is_created_filled_and_destroyed() {
 
 #[test]
 fn sync_reports_the_old_name_of_a_card_that_jmap_moves_or_destroys() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let work = create(&mut account, "Work");
     let removed = |account: &mut Account, book: &str, change: &dyn Fn(&mut Account)| {
         let before = dav::changes(&account.rows, ANN, Kind::VCARD, book, None, 10).unwrap().unwrap().position;
@@ -72,7 +72,7 @@ fn sync_reports_the_old_name_of_a_card_that_jmap_moves_or_destroys() {
 
 #[test]
 fn a_card_that_moves_to_its_name_and_uid_gets_others_and_leaves_an_empty_book() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let work = create(&mut account, "Work");
     put(&mut account, &work, "d.vcf", DAVX5);
     put(&mut account, "contacts", "d.vcf", DAVX5);
@@ -88,7 +88,7 @@ fn a_card_that_moves_to_its_name_and_uid_gets_others_and_leaves_an_empty_book() 
 
 #[test]
 fn a_card_without_its_book_is_in_a_restored_one() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     restore(&mut account, [json!({ "@type": "Card", "uid": "a", "addressBookIds": { "gone": true } })]);
     assert_eq!(books(&mut account), ["Contacts", "Restored"]);
     edit(&mut account, "a", json!({ "name": { "full": "Ann" } }));
@@ -100,7 +100,7 @@ fn a_card_without_its_book_is_in_a_restored_one() {
 
 #[test]
 fn the_properties_of_carddav_are_kept_and_never_shown() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let action = ObjectAction::Create(json!({ "name": "Work", "dav": { "path": "work" } }).to_string().into());
     let changes = vec![ObjectChange { id: b"w".to_vec(), action }];
     let changes = ObjectChanges { kind: Kind::ADDRESS_BOOK, if_in_state: None, changes };
@@ -116,7 +116,7 @@ fn the_properties_of_carddav_are_kept_and_never_shown() {
 
 #[test]
 fn clients_learn_when_a_book_comes_and_goes_with_its_cards() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let state = |account: &mut Account| account.call("AddressBook/get", json!({})).unwrap()["state"].clone();
     let changes =
         |account: &mut Account, since: &Value| account.call("AddressBook/changes", json!({ "sinceState": since }));

@@ -30,12 +30,6 @@ const NEXTCLOUD: &str = "BEGIN:VCARD\r\nVERSION:3.0\r\nPRODID:-//Sabre//Sabre VO
     FN:Kim Ray\r\nADR;TYPE=HOME:;;;;;;\r\nEMAIL;TYPE=HOME:\r\nTEL;TYPE=\"HOME,VOICE\":1\r\nCLOUD:kim@cloud.example\r\n\
     PHOTO;VALUE=URI:https://cloud.example/kim.png\r\nEND:VCARD\r\n";
 
-pub fn with_dav() -> Account {
-    let mut account = Account::new();
-    account.has_dav = true;
-    account
-}
-
 /// A line with so many characters of a JPEG.
 pub fn photo(size: usize) -> String {
     format!("PHOTO;ENCODING=b;TYPE=JPEG:/9j/{}\r\n", "AAAA".repeat(size / 4))
@@ -112,7 +106,7 @@ pub fn restore(account: &mut Account, cards: impl IntoIterator<Item = Value>) {
 }
 
 fn holding(text: &str) -> (Account, String) {
-    let mut account = with_dav();
+    let mut account = Account::new();
     assert_eq!(put(&mut account, "contacts", "a.vcf", text), Reply::Done);
     (account, Component::parse(text.as_bytes()).unwrap().value("UID").unwrap().to_owned())
 }
@@ -228,7 +222,7 @@ fn a_new_value_takes_the_place_of_a_blank_line() {
 
 #[test]
 fn apples_groups_are_groups_in_both_directions() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     restore(&mut account, [json!({ "uid": "urn:uuid:B", "name": { "full": "Bo" } })]);
     assert!(served(&mut account, "urn:uuid:B").contains("\r\nUID:B\r\n"));
     put(&mut account, "contacts", "g.vcf", GROUP);
@@ -247,7 +241,7 @@ fn apples_groups_are_groups_in_both_directions() {
 
 #[test]
 fn a_group_has_its_name_as_n_after_every_edit() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let group = json!({
         "@type": "Card", "version": "1.0", "addressBookIds": { "contacts": true },
         "uid": "H", "kind": "group", "name": { "full": "Choir" },
@@ -277,7 +271,7 @@ fn a_put_does_not_overwrite_an_edit_that_it_has_not_seen() {
 
 #[test]
 fn older_cards_get_vcards_in_steps_and_an_odd_one_blocks_none() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let emails = json!({ "1": { "address": "a@x.example", "pref": 1 } });
     for batch in 0..3 {
         restore(&mut account, (0..150).map(|n| json!({ "uid": format!("{batch}-{n}"), "emails": emails })));
@@ -298,7 +292,7 @@ fn older_cards_get_vcards_in_steps_and_an_odd_one_blocks_none() {
 
 #[test]
 fn a_run_of_puts_rarely_moves_the_mark() {
-    let (mut account, mut steps) = (with_dav(), 0);
+    let (mut account, mut steps) = (Account::new(), 0);
     for n in 0..100 {
         put(&mut account, "contacts", &format!("{n}.vcf"), &COMPANY.replace("UID:C0", &format!("UID:{n}")));
         steps += catch_up(&mut account);
@@ -325,7 +319,7 @@ fn a_vcard_without_its_card_gets_one() {
     resource.details = Vec::<u8>::new().into();
     let (id, action) = (id_of("C0").into_bytes(), ResourceAction::Put(resource));
     let resources = vec![ResourceChange { kind: Kind::VCARD, id, unchanged_since: None, action }];
-    let mut account = with_dav();
+    let mut account = Account::new();
     assert_eq!(commit(&mut account, Transaction { resources, ..Transaction::default() }), Reply::Done);
     assert_eq!(served(&mut account, "C0"), COMPANY);
     assert_eq!(card(&mut account, "C0")["name"]["full"], "Hafen");

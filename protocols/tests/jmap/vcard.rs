@@ -1,7 +1,7 @@
 //! vCard files as programs write them.
 
 use super::account::Account;
-use super::card_mirror::{catch_up, edit, photo, put, with_dav};
+use super::card_mirror::{catch_up, edit, photo, put};
 use model::{AccountId, ReadError};
 use proptest::prelude::*;
 use protocols_jmap::contacts::export::{self, Part};
@@ -116,7 +116,7 @@ fn exported(account: &Account, after: Option<&[u8]>, is_version_4: bool) -> Opti
 
 #[test]
 fn one_address_book_is_imported_into_and_exported() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let set = account.call("AddressBook/set", json!({ "create": { "k": { "name": "Club" } } })).unwrap();
     let club = set["created"]["k"]["id"].as_str().unwrap();
     import(&mut account, GOOGLE);
@@ -171,7 +171,7 @@ fn cards_that_do_not_fit_one_entry_take_several() {
 
 #[test]
 fn an_import_keeps_the_bytes_and_an_export_returns_them() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     let large = format!("BEGIN:VCARD\r\nVERSION:3.0\r\nUID:p\r\nFN:p\r\n{}END:VCARD\r\n", photo(1_500_000));
     let file = [APPLE, &large, APPLE].concat();
     let report = import(&mut account, &file);
@@ -190,7 +190,7 @@ fn an_import_keeps_the_bytes_and_an_export_returns_them() {
 
 #[test]
 fn a_card_whose_bytes_exceed_the_quota_is_imported_without_them() {
-    let mut account = with_dav();
+    let mut account = Account::new();
     account.owner.quota.bytes = Some(100);
     let report = import(&mut account, APPLE);
     assert_eq!((report.created, report.incomplete[0].dropped.last().unwrap().as_str()), (1, "VCARD"));
@@ -199,7 +199,7 @@ fn a_card_whose_bytes_exceed_the_quota_is_imported_without_them() {
 
 #[test]
 fn a_card_that_a_client_has_moved_to_another_book_is_known() {
-    let (mut account, text) = (with_dav(), "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:m\r\nFN:m\r\nEND:VCARD\r\n");
+    let (mut account, text) = (Account::new(), "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:m\r\nFN:m\r\nEND:VCARD\r\n");
     for book in ["contacts", "work"] {
         put(&mut account, book, "m.vcf", text);
     }
@@ -249,7 +249,7 @@ proptest! {
     fn any_lines_are_read(lines in prop::collection::vec((0..LINES.len(), ".{0,20}"), 0..12)) {
         let lines: String = lines.into_iter().map(|(at, value)| format!("{}{value}\r\n", LINES[at])).collect();
         let file = format!("BEGIN:VCARD\r\nVERSION:4.0\r\nFN:x\r\n{lines}END:VCARD\r\n");
-        let mut account = with_dav();
+        let mut account = Account::new();
         let report = import(&mut account, &file);
         catch_up(&mut account);
         prop_assert!(report.cards > 0 && report.failed.iter().all(|failure| failure.error != "invalidProperties"));

@@ -295,19 +295,16 @@ fn a_snoozed_email_says_when_it_returns_as_long_as_it_waits() {
 }
 
 #[test]
-fn a_reminder_is_shown_and_cancelled_once_the_format_has_it() {
+fn a_reminder_is_shown_and_cancelled() {
     let mut account = Account::new();
     let id = draft(&mut account, json!({}));
     let until = json!({ "until": "2026-01-02T03:04:05Z" });
-    for (has_format, value, shown) in
-        [(false, &until, &Value::Null), (true, &until, &until), (true, &Value::Null, &Value::Null)]
-    {
-        account.has_reminders = has_format;
+    for value in [&until, &Value::Null] {
         let set = account.call("Email/set", json!({ "update": { &id: { "remind": value } } })).unwrap();
-        assert_eq!(set["notUpdated"].is_null(), has_format, "{set}");
+        assert!(set["notUpdated"].is_null(), "{set}");
         let got = account.call("Email/get", json!({ "ids": [&id], "properties": ["remind", "keywords"] })).unwrap();
-        assert_eq!(&got["list"][0]["remind"], shown);
-        assert_eq!(got["list"][0]["keywords"]["$awaitinganswer"].is_null(), shown.is_null());
+        assert_eq!(&got["list"][0]["remind"], value);
+        assert_eq!(got["list"][0]["keywords"]["$awaitinganswer"].is_null(), value.is_null());
     }
 }
 

@@ -2,13 +2,14 @@
 //! under one operation id on whatever node it reaches until it is answered, as RFC 5321 lets a sender do.
 
 use super::checks::uids::Seen;
-use super::checks::{exactly_once, minority, rules, uids};
+use super::checks::{exactly_once, minority, uids};
 use super::executor;
 use super::network::Machine;
 use super::random::Random;
 use super::world::{LOOK, World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use cluster::{Cluster, ProposeError, ReadError};
+use mail_core::replication::rules::by_latest_rules;
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, view};
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
@@ -87,12 +88,12 @@ impl Client {
             }
             let machine = self.machine;
             let before = minority::Alone::now(&self.world, machine);
-            let (make, world) = (make.clone(), Arc::clone(&self.world));
+            let make = make.clone();
             let patience = Duration::from_millis(self.random.range(300, 5_000));
             let asked = self.world.ask(machine, move |cluster| async move {
                 let command = match make(&cluster)? {
                     Command::Mailbox(command) => {
-                        rules::pick(&world, &cluster, command).await.map_err(|error| error.to_string())?
+                        by_latest_rules(&cluster, command).await.map_err(|error| error.to_string())?
                     }
                     other => other,
                 };
@@ -148,10 +149,10 @@ impl Client {
 
     /// Whether a single attempt through `machine` delivers a message.
     pub async fn deliver_once(&mut self, machine: Machine, account: AccountId, bytes: Vec<u8>) -> bool {
-        let (message, world) = (self.operation(), self.world.clone());
+        let message = self.operation();
         let attempt = self.world.ask(machine, move |cluster| async move {
             let (body, recipients) = (stage(&cluster, &bytes).ok()?, vec![LocalRecipient { account, folder: None }]);
-            let command = rules::pick(&world, &cluster, MailboxCommand::Deliver { message, body, recipients }).await;
+            let command = by_latest_rules(&cluster, MailboxCommand::Deliver { message, body, recipients }).await;
             cluster.propose(shard_of(account), message, command.ok()?).await.ok()
         });
         matches!(attempt.await, Some(Some(Reply::Delivered(_))))
@@ -198,7 +199,7 @@ impl Client {
             let body = stage(cluster, &bytes)?;
             // Some claim their recipients in the directory, as rescued spam does. Each has its own content.
             let is_chosen = submitter.is_none() && body.hash.0[1] < 64;
-            if is_chosen && cluster.supports_stale(model::Feature::JunkDigest) {
+            if is_chosen {
                 row.send_once(std::array::from_fn(|at| message.0[at % 16]));
             }
             let new = NewQueued { message, body, row };
@@ -219,12 +220,7 @@ impl Client {
 
     /// Proposes the expiry of a message that is not on hold. `checks::outside` misses it if that removes it.
     pub async fn expire_too_late(&mut self, shard: GroupId, message: MessageId) {
-        let make = move |cluster: &Cluster| {
-            Ok(Command::Queue(match cluster.supports_stale(model::Feature::JunkDigest) {
-                true => QueueCommand::Expire { message },
-                false => QueueCommand::Enqueue(Vec::new()),
-            }))
-        };
+        let make = move |_: &Cluster| Ok(Command::Queue(QueueCommand::Expire { message }));
         self.carry_out(shard, make).await;
     }
 

@@ -24,6 +24,7 @@ use crate::world::zones::LAYOUTS;
 use cluster::Join;
 use cluster::runtime::{Instant, sleep, spawn};
 use mail_core::accounts::Account;
+use model::FLOOR;
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
 use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};
@@ -160,13 +161,15 @@ async fn live(
     mut upgrade: Option<Random>,
     (mut sick, witness_random, links): (Option<Random>, Option<Random>, Option<Random>),
 ) {
-    // The released formats. Format 2 has no JMAP.
-    let format = upgrade.as_mut().map_or(FORMAT, |random| if has_jmap || random.chance(25) { 11 } else { 2 });
+    let format = upgrade.as_mut().map_or(FORMAT, upgrade::founding_format);
     if !form(world, settings.machines, format).await {
         world.violation("liveness: the cluster does not form".into());
         return;
     }
     add_domains(world, settings.domains).await;
+    if format < FLOOR && !upgrade::restart_all(world).await {
+        return;
+    }
     let administration = world.administration.get();
     let shards_with_accounts = if has_mailboxes { u64::from(SHARDS) } else { 0 };
     // The directory has no id 0.
@@ -198,11 +201,11 @@ async fn live(
         client.create_old_account(MEMBER, application::owner(MEMBER).address).await;
     }
     if let Some(random) = &mut sick {
-        // New machines and earlier formats notice no rollback, and damage could hit the only other copy of a body.
-        if settings.machines == 3 && !exchanges && upgrade.is_none() && damage.is_none() {
+        // New machines notice no rollback, and damage could hit the only other copy of a body.
+        if settings.machines == 3 && !exchanges && damage.is_none() {
             sickness::plan_rollback(world, random, settings.length * times).await;
         }
-        spawn(sickness::run(world.clone(), random.fork(), settings.length * times, format));
+        spawn(sickness::run(world.clone(), random.fork(), settings.length * times));
     }
     for (client, account) in clients {
         let others = accounts.iter().copied().filter(|other| shard_of(*other) == shard_of(account)).collect();

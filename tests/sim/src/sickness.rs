@@ -7,7 +7,6 @@ use crate::random::Random;
 use crate::world::World;
 use crate::world::host::Image;
 use cluster::runtime::{Instant, sleep};
-use model::Feature;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -76,9 +75,7 @@ pub fn cure(world: &World, machine: Machine) {
 }
 
 /// Strikes and cures for `length`; some sickness may remain. Only one clock goes far off, because a majority is believed.
-pub async fn run(world: Arc<World>, mut random: Random, length: Duration, founding_format: u32) {
-    // Before that format, an entry from further ahead prunes the operations that retries need.
-    let ahead_ms_max = if Feature::SickNodes.is_in(founding_format) { i64::MAX } else { (4 * DAY_MS).cast_signed() };
+pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
     let until = Instant::now() + length;
     let Some(clock) = random.pick(&world.machines()).copied() else { return };
     loop {
@@ -86,10 +83,7 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration, foundi
         let Some(machine) = random.pick(&world.machines()).copied().filter(|_| Instant::now() < until) else { return };
         match random.below(10) {
             0..4 => Sickness::of_disk(&mut random).strike(&world, machine),
-            4..6 => match Sickness::of_clock(&mut random) {
-                Sickness::Clock(skew_ms) => Sickness::Clock(skew_ms.min(ahead_ms_max)).strike(&world, clock),
-                other => other.strike(&world, clock),
-            },
+            4..6 => Sickness::of_clock(&mut random).strike(&world, clock),
             _ => cure(&world, machine),
         }
     }

@@ -1,18 +1,51 @@
-//! A rolling upgrade during the faults: the first machines announce an earlier format until each is restarted with the
-//! current one. All run today's code; only the gates on the active format differ.
+//! Upgrades. All machines run today's code, and only announce another format.
+//!
+//! A rolling upgrade happens during the faults: the first machines announce the previous format until each is restarted
+//! with the current one. Some of those clusters were founded below the floor, and reach it by a restart of all nodes.
 
 use super::network::Machine;
 use super::random::Random;
 use super::world::World;
 use cluster::runtime::sleep;
-use model::directory::send_as::FromCheck;
 use model::directory::view;
-use model::{FORMAT, Feature, GroupId};
+use model::{FLOOR, FORMAT, GroupId};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// How long the format may take to rise once every machine is upgraded and the faults are over.
 const RISE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// A format below the floor.
+const OLDER_FORMAT: u32 = 18;
+/// How long a majority is watched while the last machine stays down.
+const HELD_BACK_FOR: Duration = Duration::from_secs(20);
+
+/// The format at which a cluster that will be upgraded is founded.
+pub fn founding_format(random: &mut Random) -> u32 {
+    if random.chance(25) { OLDER_FORMAT } else { FLOOR }
+}
+
+/// Kills all machines and starts them at the floor. None may serve before the last is back. Whether all serve then.
+pub async fn restart_all(world: &Arc<World>) -> bool {
+    let machines = world.machines();
+    machines.iter().for_each(|machine| world.crash(*machine));
+    world.hosts.lock().values_mut().for_each(|host| host.format = FLOOR);
+
+    let serves = |machine: &Machine| world.cluster(*machine).is_some();
+    let Some((last, others)) = machines.split_last() else { return false };
+    others.iter().for_each(|machine| world.start(*machine));
+    if world.until(HELD_BACK_FOR, || others.iter().any(serves)).await {
+        world.violation("upgrade: a node serves below the floor".into());
+    }
+
+    world.start(*last);
+    world.happened("restart of all nodes");
+    let has_risen = world.until(RISE_TIMEOUT, || machines.iter().all(serves)).await;
+    if !has_risen {
+        world.violation("liveness: the cluster does not reach the floor".into());
+    }
+    has_risen
+}
 
 /// Restarts the machines one after the other with the current format, within about half of `length`.
 pub async fn run(world: Arc<World>, mut random: Random, machines: Machine, length: Duration) {
@@ -28,15 +61,14 @@ pub async fn run(world: Arc<World>, mut random: Random, machines: Machine, lengt
     world.happened("rolling upgrade");
 }
 
-/// Every replica reaches the current format, in the mode of the `From` check that belongs to the founding format.
+/// Every replica reaches the current format.
 pub async fn check(world: &World, founding_format: u32) {
-    let mode = if Feature::FromCheck.is_in(founding_format) { FromCheck::Enforce } else { FromCheck::Log };
     let read = |machine| {
         let rows = world.cluster(machine)?.read_stale(GroupId::DIRECTORY).ok()?;
-        Some((view::active_format(&rows).ok()?, FromCheck::read(&rows).ok()?))
+        view::active_format(&rows).ok()
     };
     let states = || world.machines().into_iter().map(read).collect::<Vec<_>>();
-    if !world.until(RISE_TIMEOUT, || states().iter().all(|state| *state == Some((FORMAT, mode)))).await {
+    if !world.until(RISE_TIMEOUT, || states().iter().all(|state| *state == Some(FORMAT))).await {
         world.violation(format!("a cluster founded at format {founding_format} ends with {:?}", states()));
     }
 }

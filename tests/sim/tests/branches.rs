@@ -116,7 +116,10 @@ fn five_machines_lose_a_zone() {
 
 #[test]
 fn machines_are_replaced_and_upgraded_during_faults() {
-    reach(Settings { changes_percent: 100, upgrade_percent: 100, ..few_clients() }, &["removal", "rolling upgrade"]);
+    reach(
+        Settings { changes_percent: 100, upgrade_percent: 100, ..few_clients() },
+        &["removal", "rolling upgrade", "restart of all nodes"],
+    );
 }
 
 #[test]

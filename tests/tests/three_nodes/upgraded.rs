@@ -91,8 +91,9 @@ fn nodes_get_a_new_release_one_by_one_while_clients_work() {
     let ids: Vec<&str> = threads.lines().filter_map(|line| line.split_once("THREADID ")).map(|(_, id)| id).collect();
     assert!(ids.len() == 5 && ids.iter().all(|id| *id == ids[0]), "one conversation: {threads}");
     loaded.progress("after the format rose", 100);
+    assert!(loaded.cluster.cli(0, &["alias", "add", "team@example.org", USER]).status.success());
     loaded.cluster.wait_until("the current format is active", PATIENCE, || {
-        loaded.cluster.cli(0, &["account", "send-as", "add", USER, "@example.net"]).status.success()
+        loaded.cluster.cli(0, &["alias", "send-as", "team@example.org", "off"]).status.success()
     });
     assert_eq!(foreign_author(&loaded.cluster, 0), old_reply);
     load.stop();

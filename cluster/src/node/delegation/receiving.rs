@@ -106,7 +106,7 @@ async fn receive(
         let frame: Frame = match frame {
             Ok(Some(frame)) => codec::decode(&frame).map_err(|error| DelegationError::Lost(error.to_string()))?,
             Ok(None) => return Err(DelegationError::Lost("the stream ended early".into())),
-            // A release without this service.
+            // It is still starting.
             Err(CallError::Refused(reason)) if !was_accepted => return Err(DelegationError::Refused(reason)),
             Err(error) => return Err(DelegationError::Lost(error.to_string())),
         };

@@ -38,8 +38,8 @@ pub struct Standing {
     pub vote: Option<LeaderId>,
     pub applied: Option<LogId>,
     pub electorate: Electorate,
-    /// The latest testimony of each peer that responds; `None` for a release that gives none.
-    pub peers: BTreeMap<NodeId, Option<Testimony>>,
+    /// The latest testimony of each peer that responds.
+    pub peers: BTreeMap<NodeId, Testimony>,
     /// The peers that say that they have no replica of the group.
     pub without_replica: BTreeSet<NodeId>,
     /// All other nodes of the cluster; `None` while the directory here may be too old to tell.
@@ -69,7 +69,7 @@ impl Standing {
         if !self.lineage.lacks(entry) {
             return;
         }
-        let sent = self.sender.and_then(|node| self.peers.get(&node)?.as_ref());
+        let sent = self.sender.and_then(|node| self.peers.get(&node));
         match sent.filter(|sent| sent.lineage.id_at(entry.index) == Some(entry)) {
             Some(sent) => self.lineage.splice(&sent.lineage),
             None => self.lineage = Lineage::ending_with(entry),
@@ -101,7 +101,7 @@ impl Standing {
             }
             self.record.incarnation = self.record.incarnation.max(recorded.map_or(0, |mark| mark.incarnation));
         }
-        self.peers.insert(node, Some(testimony));
+        self.peers.insert(node, testimony);
         is_old
     }
 
@@ -139,11 +139,11 @@ impl Standing {
     }
 
     fn testimonies(&self) -> impl Iterator<Item = (NodeId, &Testimony)> {
-        self.peers.iter().filter_map(|(node, testimony)| Some((*node, testimony.as_ref()?)))
+        self.peers.iter().map(|(node, testimony)| (*node, testimony))
     }
 
     pub fn testimony(&self, node: NodeId) -> Option<&Testimony> {
-        self.peers.get(&node)?.as_ref()
+        self.peers.get(&node)
     }
 
     /// Whether a peer has committed another entry than one that is committed here.
@@ -306,8 +306,7 @@ impl Standing {
     pub fn heeds(&mut self, node: NodeId, vote: LeaderId) -> bool {
         if self.conflicts_with(node) {
             self.leader.take_if(|(leader, _)| *leader == node);
-        } else if self.peers.get(&node).is_some_and(|peer| peer.as_ref().is_none_or(|peer| peer.own.vote == Some(vote)))
-        {
+        } else if self.peers.get(&node).is_some_and(|peer| peer.own.vote == Some(vote)) {
             self.leader = Some((node, vote));
         }
         self.leader == Some((node, vote)) && self.may_follow(node)
@@ -319,8 +318,7 @@ impl Standing {
             !applied.is_some_and(|applied| peer.lineage.lacks(applied))
                 && !self.lineage.fork(&peer.lineage).is_some_and(|fork| fork.is_hidden)
         };
-        self.peers.get(&node).is_some_and(|peer| peer.as_ref().is_none_or(continues))
-            || faults::planted(Fault::DivergenceIgnored)
+        self.peers.get(&node).is_some_and(continues) || faults::planted(Fault::DivergenceIgnored)
     }
 
     /// A fenced replica votes only where the sound ones are no quorum, as in a group of two, and only for the most

@@ -107,7 +107,6 @@ impl PeerClient {
                         is_old |= standing.record.fenced.is_some() && standing.applied.is_some();
                     }
                 }
-                Err(CallError::Refused(_)) => drop(standing.peers.insert(node, None)),
                 Ok(None | Some(None)) | Err(_) => drop(standing.peers.remove(&node)),
             }
             has_diverged |= standing.conflicts_with(node);
@@ -137,11 +136,8 @@ impl PeerClient {
     async fn recheck(&self, node: NodeId, inquiry: &Bytes) -> Result<Option<Bytes>, CallError> {
         let last = self.last_inquiries.sent.lock().get(&node).filter(|last| last.inquiry == *inquiry).cloned();
         let Some(last) = last else { return Ok(None) };
-        match self.rest_call::<bool>(node, &RestCall::Recheck(last.fingerprint()), HISTORY_TIMEOUT).await {
-            Ok(is_same) => Ok(is_same.then_some(last.testimonies)),
-            Err(CallError::Refused(_)) => Ok(None),
-            Err(error) => Err(error),
-        }
+        let is_same: bool = self.rest_call(node, &RestCall::Recheck(last.fingerprint()), HISTORY_TIMEOUT).await?;
+        Ok(is_same.then_some(last.testimonies))
     }
 
     /// The encoded testimonies for an encoded inquiry of `node`.

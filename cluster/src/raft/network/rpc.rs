@@ -3,7 +3,7 @@
 use crate::body_transfer::{ActiveFetches, Pushes, RateLimit};
 use crate::health::load::Load;
 use crate::health::peer_liveness::PeerLiveness;
-use crate::limits::{LATE_RESPONSE_TIMEOUT, REST_REFUSED_FOR, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
+use crate::limits::{LATE_RESPONSE_TIMEOUT, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
 use crate::raft::codec;
 use crate::raft::form;
 use crate::raft::history::Histories;
@@ -19,9 +19,9 @@ use crate::transport::{CallError, Service, Transport};
 use bytes::Bytes;
 use model::NodeId;
 use openraft::errors::{NetworkError, RPCError, Unreachable};
-use parking_lot::{Mutex, RwLock};
+use parking_lot::RwLock;
 use serde::de::DeserializeOwned;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -34,8 +34,6 @@ pub struct PeerClient {
     pub liveness: PeerLiveness,
     pub(in crate::raft) pulses: Pulses,
     pub(in crate::raft) last_inquiries: LastInquiries,
-    /// When each peer of an earlier release last refused `Service::Rest`.
-    rest_refused_at: Mutex<BTreeMap<NodeId, Instant>>,
     /// What the replicas here and on the peers have acknowledged.
     pub histories: Histories,
     /// Whether the cluster's format has [`model::Feature::NamedTransfers`].
@@ -70,7 +68,6 @@ impl Default for PeerClient {
             liveness: PeerLiveness::default(),
             pulses: Pulses::default(),
             last_inquiries: LastInquiries::default(),
-            rest_refused_at: Mutex::default(),
             histories: Histories::default(),
             names_transfers: AtomicBool::default(),
             load: load.clone(),
@@ -124,21 +121,14 @@ impl PeerClient {
         }
     }
 
-    /// A peer that has refused such a call is not asked again for a while.
+    /// A call of [`Service::Rest`].
     pub(in crate::raft) async fn rest_call<A: DeserializeOwned>(
         &self,
         node: NodeId,
         call: &RestCall,
         patience: Duration,
     ) -> Result<A, CallError> {
-        let has_refused = self.rest_refused_at.lock().get(&node).is_some_and(|at| at.elapsed() < REST_REFUSED_FOR);
-        if has_refused {
-            return Err(CallError::Refused("the peer runs an earlier release".into()));
-        }
         let response = self.timed_call(node, Service::Rest, codec::encode(call), patience).await;
-        if matches!(response, Err(CallError::Refused(_))) {
-            self.rest_refused_at.lock().insert(node, Instant::now());
-        }
         codec::decode(&response?).map_err(|error| CallError::Unknown(error.to_string()))
     }
 
@@ -169,7 +159,6 @@ impl PeerClient {
     pub(in crate::raft) fn retain(&self, peers: &BTreeSet<NodeId>) {
         self.pulses.retain(peers);
         self.last_inquiries.retain(peers);
-        self.rest_refused_at.lock().retain(|node, _| peers.contains(node));
     }
 
     /// Whether a peer responds: a call without heartbeats, which every release accepts.

@@ -35,14 +35,12 @@ pub async fn receive(
     context.peer_client.meet(from, context.group, &context.history).await;
     let (testifies, fork) = {
         let standing = context.history.standing();
-        (standing.peers.get(&from).map(Option::is_some), standing.fork_from(from))
+        (standing.peers.contains_key(&from), standing.fork_from(from))
     };
-    let install = match testifies {
-        Some(true) => check_continuity(context, from, &head, install).await?,
-        // An earlier release cannot serve a replacement.
-        Some(false) => install,
-        None => return Err(io::Error::other("the history of the sender is not confirmed").into()),
-    };
+    if !testifies {
+        return Err(io::Error::other("the history of the sender is not confirmed").into());
+    }
+    let install = check_continuity(context, from, &head, install).await?;
     // A snapshot ends a shorter log without truncating it.
     set_aside_tail(context, fork).await?;
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };

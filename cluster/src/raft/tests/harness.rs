@@ -183,6 +183,7 @@ impl TestCluster {
             node: NodeId(node),
             handler: requests.clone(),
             network: None,
+            reach: crate::transport::Reach::PreviousRelease,
         };
         let transport = Transport::bind(options).await.unwrap();
         shared.connect(transport.clone());

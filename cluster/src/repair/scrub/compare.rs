@@ -10,7 +10,7 @@ use crate::runtime::{Instant, random_bytes, sleep};
 use faults::Fault;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use model::{Command, Entry, Feature, GroupId, NodeId, OperationId};
+use model::{Command, Entry, GroupId, NodeId, OperationId};
 
 /// Why a replica was not compared with the others.
 #[derive(Debug, thiserror::Error)]
@@ -19,8 +19,6 @@ pub enum CompareError {
     NoDirectory,
     #[error("the directory does not list it")]
     NotListed,
-    #[error("replicas are compared once all nodes are upgraded")]
-    NotUpgraded,
     #[error("the replica is recovering from old or diverged data")]
     Fenced,
     #[error("the replica has stopped or is catching up")]
@@ -50,9 +48,6 @@ pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, C
     let desired = rows.desired(group).ok_or(CompareError::NotListed)?;
     if desired.places.len() == 1 || faults::planted(Fault::ChecksumsIgnored) {
         return Ok(Verdict::Agreed);
-    }
-    if !Feature::Scrub.is_in(rows.active_format) {
-        return Err(CompareError::NotUpgraded);
     }
     if context.group(group).is_some_and(|held| held.context().history.fence().is_some()) {
         return Err(CompareError::Fenced);

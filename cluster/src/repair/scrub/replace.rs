@@ -13,15 +13,13 @@ use crate::runtime::{blocking, sleep, timeout};
 use crate::transport::ServeError;
 use model::directory::members::MemberCommand;
 use model::directory::view;
-use model::{Feature, GroupId, NodeId, Reply};
+use model::{GroupId, NodeId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Why an outvoted replica is not yet like the others.
 #[derive(Debug, thiserror::Error)]
 pub enum ReplaceError {
-    #[error("replicas are replaced once all nodes are upgraded")]
-    NotUpgraded,
     #[error("the replica was removed")]
     Removed,
     #[error("the replacement has not finished yet")]
@@ -34,9 +32,6 @@ pub enum ReplaceError {
 
 /// Has this node's replica replaced by the one on `source`, and checks the result.
 pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> Result<(), ReplaceError> {
-    if !Feature::SickNodes.is_in(context.directory.active_format().await) {
-        return Err(ReplaceError::NotUpgraded);
-    }
     let history = context.group(group).ok_or(ReplaceError::Removed)?.context().history.clone();
     history.outvote(source);
     let is_busy = |held: Arc<Group>| held.replica().is_none() || history.fence().is_some();

@@ -23,11 +23,11 @@ pub enum Request {
     SoundGroups,
     /// Removes the caller's replicas up to these ids from the directory.
     Release(BTreeMap<GroupId, u64>),
-    /// Returns [`LooseFiles`]. Nodes before format 19 refuse it.
+    /// Returns [`LooseFiles`].
     LooseFiles,
-    /// Returns the first bodies after this one that the node has recorded as lost. Older releases refuse it.
+    /// Returns the first bodies after this one that the node has recorded as lost.
     LostBodies { after: Option<BodyHash> },
-    /// Returns a [`super::BodySearch`]. Older releases refuse it.
+    /// Returns a [`super::BodySearch`].
     Search { bodies: BTreeSet<BodyHash>, keep_remains: bool },
 }
 

@@ -11,24 +11,16 @@ use crate::transport::ServeError;
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join, join_all};
-use model::{Feature, NodeId, codec};
+use model::{NodeId, codec};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 const FILE: &str = "abandoned";
 
 impl Cluster {
-    /// Whether all nodes understand the records. Reads memory only, because the disk may be what hangs.
-    pub fn can_abandon(&self) -> bool {
-        self.context().directory.last_rows().is_some_and(|rows| Feature::SickNodes.is_in(rows.active_format))
-    }
-
     /// Records an attempt that must never acknowledge its message from now on. Waits until this node and its peers have
     /// saved the record, at most [`ABANDONED_TIMEOUT`] and two round trips; the rest is done in the background.
     pub async fn abandon(&self, record: Abandoned) {
-        if !self.can_abandon() {
-            return;
-        }
         let context = self.context();
         let records = [record];
         let peers = context.transport.peers();

@@ -6,11 +6,10 @@ use crate::files::{FileError, Files};
 use crate::limits::{
     CLOCK_CHECK_INTERVAL, CLOCK_POLL_INTERVAL, CLOCK_SAVE_INTERVAL_MS, CLOCK_SET_FROM_MS, STATUS_TIMEOUT,
 };
-use crate::members::StatusResponse;
 use crate::node::context::NodeContext;
 use crate::runtime::clock::{Clock, ClockTrust, Leap, Memory, NodeClock, Reading, Span};
 use crate::runtime::{Instant, beat, blocking};
-use crate::transport::{CallError, Service};
+use crate::transport::Service;
 use bytes::Bytes;
 use faults::Fault;
 use futures::future::join_all;
@@ -78,17 +77,9 @@ async fn compare(context: &NodeContext) {
 
 async fn request_reading(context: &NodeContext, node: NodeId) -> Option<(Reading, Instant)> {
     let deadline = Instant::now() + STATUS_TIMEOUT;
-    let reading = match context.transport.call(node, Service::Clock, Bytes::new(), deadline).await {
-        Ok(response) => codec::decode(&response).ok()?,
-        Err(CallError::Unreachable(_)) => return None,
-        // An earlier release, which does not judge its clock.
-        Err(_) => {
-            let response = context.transport.call(node, Service::Status, Bytes::new(), deadline).await.ok()?;
-            let StatusResponse { clock, .. } = codec::decode(&response).ok()?;
-            let (trust, leap) = (ClockTrust::Unconfirmed, Leap::default());
-            Reading { system: clock, time: clock, is_steady: true, trust, leap, observed: None }
-        }
-    };
+    let response = context.transport.call(node, Service::Clock, Bytes::new(), deadline).await.ok()?;
+    let reading = codec::decode(&response).ok()?;
+
     // After a pause of this process, a response may be of any age.
     let received_at = Instant::now();
     (received_at <= deadline).then_some((reading, received_at))

@@ -8,7 +8,7 @@ use crate::runtime::{Instant, timeout};
 use crate::transport::error::{AdmissionError, CallError, Code, describe};
 use crate::transport::fault::is_tls_alert;
 use crate::transport::frame::{Duplex, FrameReceiver, FrameSender};
-use crate::transport::protocol::{JOIN_PROTOCOL, MEMBER_PROTOCOL, VERSION};
+use crate::transport::protocol::{JOIN_PROTOCOL, VERSION, is_of_members};
 use crate::transport::quic::QuicTransport;
 use crate::transport::quic::dial::peer_certificate;
 use crate::transport::quic::duplicate_process::Instance;
@@ -81,9 +81,7 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
         return Some((connection, Client::Joining));
     }
     let admitted = match peer_certificate(&connection) {
-        Some(certificate) if protocol.as_deref() == Some(MEMBER_PROTOCOL) => {
-            admit(quic, &certificate, &connection).await
-        }
+        Some(certificate) if is_of_members(protocol.as_deref()) => admit(quic, &certificate, &connection).await,
         _ => Err(AdmissionError::NoCertificate),
     };
     match admitted {
@@ -104,7 +102,7 @@ async fn handshake(quic: &QuicTransport, incoming: Incoming) -> Result<(Connecti
     let first_protocol = protocol_of(connecting.handshake_data().await?);
 
     let connected = connecting.await;
-    if connected.as_ref().is_err_and(is_tls_alert) && first_protocol.as_deref() == Some(MEMBER_PROTOCOL) {
+    if connected.as_ref().is_err_and(is_tls_alert) && is_of_members(first_protocol.as_deref()) {
         quic.peer_table.lock().foreign_peers.record(from, Instant::now());
     }
 

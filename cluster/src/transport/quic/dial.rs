@@ -8,6 +8,7 @@ use crate::transport::error::{AdmissionError, ResolveError};
 use crate::transport::error::{Code, TransportError};
 use crate::transport::fault::LinkFault;
 use crate::transport::peer::Peer;
+use crate::transport::protocol::Reach;
 use crate::transport::quic::duplicate_process::{Instance, Rejections};
 use crate::transport::quic::outgoing::{Outgoing, Reached};
 use crate::transport::quic::{settings, socket};
@@ -34,10 +35,11 @@ impl Dialer {
     pub fn new(
         endpoint: Endpoint,
         authority: &Arc<Authority>,
+        reach: Reach,
         instance: Instance,
         rejections: Arc<Rejections>,
     ) -> Result<Self, TransportError> {
-        Ok(Dialer { endpoint, config: settings::client(authority)?, instance, rejections })
+        Ok(Dialer { endpoint, config: settings::client(authority, reach)?, instance, rejections })
     }
 
     /// Dials the address in the directory. The known addresses are dialed at the same time, unless that one resolves at

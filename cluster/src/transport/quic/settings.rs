@@ -7,7 +7,7 @@ use crate::limits::{
 };
 use crate::transport::authority::Authority;
 use crate::transport::error::TransportError;
-use crate::transport::protocol::{JOIN_PROTOCOL, MEMBER_PROTOCOL};
+use crate::transport::protocol::{JOIN_PROTOCOL, Reach};
 use crate::transport::quic::any_time::AnyTime;
 use crate::transport::quic::congestion::{BulkCongestion, ControlCongestion};
 use crate::transport::service::Lane;
@@ -30,14 +30,15 @@ use std::time::Duration;
 
 /// The accepting side. A client certificate must be of this cluster; a client without one can only send a join request,
 /// which is checked after the handshake.
-pub fn server(authority: &Arc<Authority>) -> Result<ServerConfig, TransportError> {
+pub fn server(authority: &Arc<Authority>, reach: Reach) -> Result<ServerConfig, TransportError> {
     let clients = WebPkiClientVerifier::builder_with_provider(roots(authority)?, provider());
     let clients = clients.allow_unauthenticated().build().map_err(tls)?;
     let config = rustls::ServerConfig::builder_with_provider(provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(tls)?;
     let resolver = Arc::new(Current(authority.clone()));
     let mut config = config.with_client_cert_verifier(Arc::new(AnyTime(clients))).with_cert_resolver(resolver);
-    config.alpn_protocols = vec![MEMBER_PROTOCOL.into(), JOIN_PROTOCOL.into()];
+    config.alpn_protocols = reach.protocols();
+    config.alpn_protocols.push(JOIN_PROTOCOL.into());
     // Connections are few and long-lived; each one authenticates anew.
     config.send_tls13_tickets = 0;
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(config).map_err(tls)?));
@@ -48,14 +49,14 @@ pub fn server(authority: &Arc<Authority>) -> Result<ServerConfig, TransportError
 }
 
 /// The dialing side between members, to be completed by [`for_path`].
-pub fn client(authority: &Arc<Authority>) -> Result<ClientConfig, TransportError> {
+pub fn client(authority: &Arc<Authority>, reach: Reach) -> Result<ClientConfig, TransportError> {
     let servers = WebPkiServerVerifier::builder_with_provider(roots(authority)?, provider()).build().map_err(tls)?;
     let config = rustls::ClientConfig::builder_with_provider(provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(tls)?;
     let resolver = Arc::new(Current(authority.clone()));
     let config = config.dangerous().with_custom_certificate_verifier(Arc::new(AnyTime(servers)));
     let mut config = config.with_client_cert_resolver(resolver);
-    config.alpn_protocols = vec![MEMBER_PROTOCOL.into()];
+    config.alpn_protocols = reach.protocols();
     finish_client(config)
 }
 

@@ -93,6 +93,7 @@ fn options(authority: &Arc<Authority>, id: NodeId, handler: &Arc<Echo>, port: u1
         node: id,
         handler: handler.clone(),
         network: None,
+        reach: crate::transport::Reach::PreviousRelease,
     }
 }
 
@@ -432,7 +433,7 @@ async fn first_packets(authority: &Arc<Authority>, count: usize) -> Vec<Vec<u8>>
         let silent = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let client = Endpoint::client(SocketAddr::from(([127, 0, 0, 1], 0))).unwrap();
         let config = crate::transport::quic::settings::for_path(
-            crate::transport::quic::settings::client(authority).unwrap(),
+            crate::transport::quic::settings::client(authority, crate::transport::Reach::PreviousRelease).unwrap(),
             Lane::Control,
             DATAGRAM_BYTES_MAX,
         );

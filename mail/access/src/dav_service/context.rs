@@ -45,7 +45,6 @@ impl DavBackend {
 
     /// As [`Self::gather`], for a JMAP call about the calendars of `owner`. The user may have no right on any of them.
     pub(crate) async fn open(&self, user: &Account, owner: AccountId) -> Result<(Account, Context), Error> {
-        dav::require_format(&self.mailboxes).await?;
         let segment = Segment::Shared { owner, id: String::new() };
         let path = Path::Collection(Service::Calendars, User::Id(user.id), segment);
         let request = Request { method: Method::Get, path, headers: Headers::default(), body: Bytes::new() };

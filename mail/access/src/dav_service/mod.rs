@@ -46,7 +46,6 @@ impl DavBackend {
     /// # Errors
     /// What the client gets instead. After `Unavailable`, a change may have been made.
     pub async fn answer(&self, user: Option<&Account>, request: Request) -> Result<DavResponse, Error> {
-        dav::require_format(&self.mailboxes).await?;
         if let Path::Published(owner, _) = request.path {
             return self.read_published(owner, request).boxed().await;
         }

@@ -1,7 +1,7 @@
 //! Lists the accounts that share calendars with a user, for the session and for push. As [`super::shared_list`], it
 //! grants nothing and makes do with old rows.
 
-use super::shared_list::{Freshness, mail_sharers, read_for_list, shared_accounts};
+use super::shared_list::{Freshness, mail_sharers, read_for_list};
 use super::sharing::find_account;
 use crate::dav_service::access;
 use crate::limits::SHARING_OWNERS_MAX;
@@ -15,7 +15,7 @@ use mail_mailbox::{Mailboxes, broken};
 use model::directory::groups;
 use model::mailbox::row;
 use model::mailbox::sharing::{Grantee, owners as mail_hints};
-use model::{AccountId, Feature, GroupId, Read, ReadError};
+use model::{AccountId, GroupId, Read, ReadError};
 use protocols_base::store::StoreError;
 use protocols_dav::{Rights, Service, collection, sharing};
 use protocols_jmap::calendar_states::CalendarStates;
@@ -85,12 +85,6 @@ pub(super) async fn session_accounts(
     directory: &Directory,
     freshness: Freshness,
 ) -> Result<Shared, StoreError> {
-    if !Feature::Dav.is_in(mailboxes.proposer.cluster.active_format_stale()) {
-        return Ok(Shared {
-            mail: shared_accounts(mailboxes, user, directory, freshness).await?,
-            calendars: Vec::new(),
-        });
-    }
     let hints: Hints =
         mailboxes.delegator.call(user, ListAllHints { user: user.clone(), freshness }, mailboxes).await?;
     let owners = calendar_owners(mailboxes, user.id, hints.calendars)?;
@@ -106,9 +100,6 @@ pub(super) async fn calendar_sharers(
     directory: &Directory,
     freshness: Freshness,
 ) -> Result<Vec<Candidate>, StoreError> {
-    if !Feature::Dav.is_in(mailboxes.proposer.cluster.active_format_stale()) {
-        return Ok(Vec::new());
-    }
     let hints: Hints =
         mailboxes.delegator.call(user, ListAllHints { user: user.clone(), freshness }, mailboxes).await?;
     let owners = calendar_owners(mailboxes, user.id, hints.calendars)?;

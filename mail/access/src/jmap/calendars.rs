@@ -6,12 +6,10 @@ use futures::FutureExt;
 use mail_core::accounts::Account;
 use mail_core::delegation::Target;
 use mail_core::directory::Directory;
-use mail_core::replication::format::supports;
 use mail_flow::dav::{grantee, in_directory, read_shard};
 use mail_flow::imip::authenticated_sender;
 use mail_flow::outbox::Outbox;
 use mail_mailbox::Mailboxes;
-use model::Feature;
 use model::mailbox::sharing::Grantee;
 use protocols_dav::{Context, Error, Store};
 use protocols_jmap::MethodError;
@@ -133,10 +131,8 @@ impl Opened {
     }
 
     async fn answer(&self, answer: Answer) -> Result<Value, MethodError> {
-        let cluster = &self.backend.mailboxes.proposer.cluster;
-        let remembers = supports(cluster, Feature::InvitationSenders).await.map_err(|_| Error::Unavailable)?;
         let planner = move |store: &dyn Store, context: &Context| -> Planned<Result<Value, MethodError>> {
-            let inviter = authenticated_sender(&answer.header).filter(|_| remembers);
+            let inviter = authenticated_sender(&answer.header);
             calendars::answer(store, context, &answer, inviter.as_deref())
                 .map(|(plan, response)| (plan, Some(response)))
         };

@@ -6,14 +6,13 @@ use cluster::runtime::blocking;
 use mail_core::directory::Directory;
 use mail_core::ids;
 use mail_core::masks::Limit;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_logins::auth::passwords::credential;
 use mail_mailbox::Mailboxes;
 use model::directory::masks::{self, Mask, Note, State};
 use model::directory::{DirectoryCommand, domain_of, forward, view};
 use model::limits::MASKS_PER_ACCOUNT_MAX;
-use model::{AccountId, Command, Feature, GroupId, Read, ReadError, Reply, UnixMillis};
+use model::{AccountId, Command, GroupId, Read, ReadError, Reply, UnixMillis};
 use protocols_jmap::masked_email::{Change, Listing, Outcome, Refusal};
 
 /// Whose masks, and by which client.
@@ -48,16 +47,14 @@ pub(super) async fn change_masks(
 }
 
 async fn change_mask(mailboxes: &Mailboxes, request: &Request, change: Change) -> Result<(Mask, Note), Refusal> {
-    let cluster = &mailboxes.proposer.cluster;
-    if !supports(cluster, Feature::Masks).await.map_err(|_| Refusal::Unavailable)? {
-        return Err(Refusal::Upgrading);
-    }
     for _ in 0..MASK_TRIES_MAX {
         let (change, random) = (change.clone(), masks::random_part(ids::random()));
         let planned = read_masks(mailboxes, request, move |request, rows| request.plan(rows, &change, &random)).await;
         let (mask, note, command) = planned.ok_or(Refusal::Unavailable)??;
         let (operation, command) = (mailboxes.proposer.operation(), Command::Directory(command));
-        match propose_until(cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await {
+        match propose_until(&mailboxes.proposer.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT)
+            .await
+        {
             Ok(Reply::Done) => return Ok((mask, note)),
             Ok(Reply::Refused(model::Refusal::Stale)) => {}
             _ => break,

@@ -20,7 +20,7 @@ use mail_flow::outbox::{Outbox, Stage};
 use mail_mailbox::{Mailboxes, blocking_io, broken};
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::SEPARATOR;
-use model::{AccountId, BodyRef, Feature, GroupId, Reply};
+use model::{AccountId, BodyRef, GroupId, Reply};
 use protocols_base::store::StoreError;
 use protocols_jmap::compose::{Composer, Composition};
 use protocols_jmap::{Done, Exchange, Outcome, Owner, Want, Work};
@@ -79,7 +79,7 @@ pub(super) async fn drive(
 async fn run_command(mailboxes: &Mailboxes, owner: &Account, outbox: &Outbox, mut command: MailboxCommand) -> Outcome {
     let submitted = Submitted::of(&command);
     let spam = outbox.delivery.spam();
-    record_submitter(&mailboxes.proposer.cluster, &mut command).await;
+    record_submitter(&mut command);
     let created = match &command {
         MailboxCommand::CreateFolder { name, .. } => Some(name.clone()),
         _ => None,
@@ -196,8 +196,6 @@ pub(super) async fn account_store(
         outbox,
         message_bytes_max: mailboxes.message_bytes_max(),
         redirects_max: mailboxes.redirects_max(),
-        has_reminders: Feature::Reminders.is_in(cluster.active_format_stale()),
-        has_dav: Feature::Dav.is_in(cluster.active_format_stale()),
         now,
         cancelled,
     })

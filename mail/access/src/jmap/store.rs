@@ -51,8 +51,6 @@ pub struct AccountStore {
     pub outbox: Outbox,
     pub message_bytes_max: u64,
     pub redirects_max: usize,
-    pub has_dav: bool,
-    pub has_reminders: bool,
     /// The proposer's time when the state was read.
     pub now: UnixMillis,
     /// Cancelled when the client no longer waits for the response.
@@ -104,14 +102,6 @@ impl Store for AccountStore {
 
     fn contact_queries(&self) -> Option<&QueryCache> {
         Some(&self.contact_queries)
-    }
-
-    fn has_reminders(&self) -> bool {
-        self.has_reminders
-    }
-
-    fn has_dav(&self) -> bool {
-        self.has_dav
     }
 
     fn search(&self, condition: &Condition) -> Option<Indexed> {

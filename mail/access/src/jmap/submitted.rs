@@ -1,23 +1,19 @@
 //! Records the messages that a client has sent by JMAP, as an SMTP session does with those that it accepts: `mailnode trace` begins with
 //! that event.
 
-use cluster::Cluster;
 use mail_core::accounts::Account;
-use mail_core::replication::format::supports_if_known;
 use mail_core::trace::TraceEvent;
 use mail_flow::outbox::record_queued;
 use mail_junk::spam::SpamFilter;
+use model::Reply;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::mailbox::submission::Effect;
 use model::queue::NewQueued;
-use model::{Feature, Reply};
 
 /// Makes a command record the account of the messages that it queues, by which the queue finds their submissions.
-pub(super) async fn record_submitter(cluster: &Cluster, command: &mut MailboxCommand) {
-    if let MailboxCommand::Submissions { changes, .. } = command
-        && supports_if_known(cluster, Feature::SpamFilter).await
-    {
+pub(super) fn record_submitter(command: &mut MailboxCommand) {
+    if let MailboxCommand::Submissions { changes, .. } = command {
         for change in &mut changes.changes {
             if let Effect::Send(new) = &mut change.effect {
                 change.effect = Effect::SendFrom(std::mem::take(new));

@@ -3,9 +3,7 @@
 
 use mail_core::accounts::Account;
 use mail_core::body::BodyWriter;
-use mail_core::replication::format::supports_if_known;
 use mail_mailbox::Mailboxes;
-use model::format::Feature;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
@@ -36,11 +34,7 @@ pub(super) async fn keep_upload(
     body: BodyRef,
 ) -> Result<(OperationId, u64), StoreError> {
     let (account, id, size) = (owner.id, mailboxes.proposer.operation(), body.size);
-    let command = if supports_if_known(&mailboxes.proposer.cluster, Feature::Conformance).await {
-        MailboxCommand::UploadEvicting { account, id, body, quota: Quota::CURRENT }
-    } else {
-        MailboxCommand::Upload { account, id, body }
-    };
+    let command = MailboxCommand::UploadEvicting { account, id, body, quota: Quota::CURRENT };
     match mailboxes.change_unordered(owner, command).await? {
         Reply::Done => Ok((id, size)),
         _ => Err(StoreError::Internal),
@@ -66,7 +60,7 @@ impl Uploading {
     /// All bytes are here. They are durable when this returns (I1); its id and size.
     ///
     /// # Errors
-    /// `Limit` when the account has too many uploads, before format 18; otherwise as [`Self::write`].
+    /// As [`Self::write`].
     pub async fn finish(self) -> Result<(OperationId, u64), StoreError> {
         let (mailboxes, owner) = (self.mailboxes.clone(), self.owner.clone());
         keep_upload(&mailboxes, &owner, self.stage().await?).await

@@ -65,8 +65,6 @@ pub enum Effect {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
     Directory,
-    /// The directory, as a step of a rolling upgrade: allowed before the cluster has an audit log.
-    Upgrade,
     /// The directory or the backup, in a task that outlasts the request.
     Backup,
     DirectoryAndShard,

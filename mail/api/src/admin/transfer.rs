@@ -351,7 +351,7 @@ pub enum TransferReply {
     Settled(u64),
     /// The UID of the copy.
     Copied(u32),
-    /// The import has the account's lease. Before the format has leases, the reply is `Done`.
+    /// The import has the account's lease.
     Leased,
     /// `None` at the end.
     FirstFolders(Option<FirstFoldersChunk>),

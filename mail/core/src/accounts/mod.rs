@@ -9,7 +9,6 @@ pub use proposer::Proposer;
 
 use crate::ids;
 use crate::limits::READ_PATIENCE;
-use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
 use crate::replication::rules::by_latest_rules;
@@ -22,7 +21,7 @@ use model::mailbox::account::FIRST_FOLDERS;
 use model::mailbox::name::is_within;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
-use model::{AccountId, Command, Feature, GroupId, OperationId, Reply};
+use model::{AccountId, Command, GroupId, OperationId, Reply};
 use std::error::Error;
 use std::time::Duration;
 
@@ -97,9 +96,7 @@ impl Proposer {
     pub async fn restore_role(&self, owner: &Account, name: &str) {
         let first = FIRST_FOLDERS.into_iter().find(|(first, _)| first.eq_ignore_ascii_case(name));
         let Some((_, Some(role))) = first else { return };
-        if supports_if_known(&self.cluster, Feature::Conformance).await
-            && let Err(error) = self.assign_if_vacant(owner, name.to_owned(), role).await
-        {
+        if let Err(error) = self.assign_if_vacant(owner, name.to_owned(), role).await {
             tracing::warn!(account = owner.address, folder = name, %error, "failed to give a new folder its role");
         }
     }

@@ -4,16 +4,13 @@
 use crate::accounts::{Account, propose_for};
 use crate::ids;
 use crate::limits::PROPOSAL_DEADLINE;
-use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::replication::rules::by_latest_rules;
 use cluster::{Clock, Cluster, ProposeError};
 use futures::future::BoxFuture;
-use model::format::Feature;
-use model::limits::OBJECT_BYTES_MAX;
 use model::mailbox::MailboxCommand;
 use model::{Command, FolderId, GroupId, OperationId, Refusal, Reply, UidSet};
-use protocols_base::store::{Limit, StoreError};
+use protocols_base::store::StoreError;
 use std::sync::Arc;
 
 /// Proposes on behalf of accounts.
@@ -35,7 +32,7 @@ impl Proposer {
     ///
     /// # Errors
     /// What the rules refused, `Unknown` (I8), `Unavailable` when there is no quorum (I10), `Limit` when the
-    /// entry is too large, `UseAttribute` or `Exceeded` for a role, sort order or script that needs a newer format.
+    /// entry is too large.
     pub fn carry_out<'a>(
         &'a self,
         owner: &'a Account,
@@ -43,11 +40,6 @@ impl Proposer {
         command: MailboxCommand,
     ) -> BoxFuture<'a, Result<Reply, StoreError>> {
         Box::pin(async move {
-            if let Some(refusal) = refusal_before_upgrade(&command)
-                && !supports(&self.cluster, Feature::Conformance).await.map_err(|_| StoreError::Unavailable)?
-            {
-                return Err(refusal);
-            }
             let command = match by_latest_rules(&self.cluster, command).await {
                 Ok(command) => command,
                 Err(error) => return outcome(owner.shard, operation, Err(error)),
@@ -104,19 +96,6 @@ impl Proposer {
     }
 }
 
-/// The error for a command that needs [`Feature::Conformance`]. As `Unavailable` it would look like an outage.
-fn refusal_before_upgrade(command: &MailboxCommand) -> Option<StoreError> {
-    match command {
-        MailboxCommand::CreateFolder { .. } | MailboxCommand::ConfigureFolder { .. } => {
-            (command.feature() == Some(Feature::Conformance)).then_some(StoreError::UseAttribute)
-        }
-        MailboxCommand::Objects { changes, .. } if changes.has_large_scripts() => {
-            Some(Limit::new(OBJECT_BYTES_MAX, "bytes in a stored script until all nodes are upgraded").into())
-        }
-        _ => None,
-    }
-}
-
 fn outcome(shard: GroupId, operation: OperationId, proposed: Result<Reply, ProposeError>) -> Result<Reply, StoreError> {
     match proposed {
         Ok(Reply::Refused(refusal)) => Err(refused(refusal)),
@@ -148,35 +127,5 @@ fn refused(refusal: Refusal) -> StoreError {
         Refusal::WrongGroup | Refusal::Expired | Refusal::Used | Refusal::FullNodes | Refusal::OtherRole => {
             StoreError::Internal
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use model::AccountId;
-    use model::mailbox::journal::Kind;
-    use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-    use model::mailbox::row::SpecialUse;
-
-    #[test]
-    fn only_new_roles_and_large_scripts_are_refused_before_an_upgrade() {
-        let account = AccountId(1);
-        let create = |role| MailboxCommand::CreateFolder { account, name: "a".into(), special_use: Some(role) };
-        let order =
-            MailboxCommand::ConfigureFolder { account, name: "a".into(), special_use: None, sort_order: Some(3) };
-        let script = |bytes| {
-            let changes = vec![ObjectChange { id: vec![1], action: ObjectAction::Create(vec![0; bytes].into()) }];
-            let changes = ObjectChanges { kind: Kind::SIEVE_SCRIPT, if_in_state: None, changes };
-            MailboxCommand::Objects { account, changes }
-        };
-        for command in [create(SpecialUse::Sent), script(OBJECT_BYTES_MAX)] {
-            assert_eq!(refusal_before_upgrade(&command), None);
-        }
-        for command in [create(SpecialUse::Important), order] {
-            assert_eq!(refusal_before_upgrade(&command), Some(StoreError::UseAttribute));
-        }
-        let text = refusal_before_upgrade(&script(OBJECT_BYTES_MAX + 1)).unwrap().to_string();
-        assert!(text.contains("262144 bytes") && text.contains("upgraded"), "{text}");
     }
 }

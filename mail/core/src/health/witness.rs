@@ -5,7 +5,6 @@ use super::fault_tolerance::{groups, one_of};
 use super::{Finding, Kind};
 use cluster::WitnessReport;
 use mail_api::admin::{NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
-use model::Feature;
 use std::collections::BTreeSet;
 
 /// The guide to witnesses.
@@ -42,11 +41,9 @@ pub(super) fn one_full_copy(
     Some(finding.remedy(format!("{enlarge}bring back or replace the full node; see {GUIDE}")))
 }
 
-/// Suggests a witness to a settled cluster of two nodes that support one.
+/// Suggests a witness to a settled cluster of two nodes.
 pub(super) fn hint(nodes: &[NodeItem]) -> Option<Finding> {
-    let is_settled = |node: &NodeItem| {
-        !node.witness && node.reachable && node.standing == NodeStanding::Active && Feature::Witness.is_in(node.format)
-    };
+    let is_settled = |node: &NodeItem| !node.witness && node.reachable && node.standing == NodeStanding::Active;
     let text = "with a witness on a small third machine, either node could fail";
     (nodes.len() == 2 && nodes.iter().all(is_settled))
         .then(|| Finding::new(Kind::TwoNodes, Notice, "", text).remedy(format!("see {GUIDE}")))
@@ -93,7 +90,6 @@ mod tests {
             name: name.to_lowercase().collect(),
             reachable: name.is_lowercase(),
             witness: name.eq_ignore_ascii_case(&'w'),
-            format: Feature::Witness.since(),
             ..NodeItem::default()
         };
         names.chars().map(node).collect()
@@ -168,9 +164,6 @@ mod tests {
     fn only_a_settled_pair_gets_the_hint() {
         assert!(hint(&nodes("ab")).unwrap().detail().ends_with(GUIDE));
         assert_eq!(["a", "aB", "abc", "abw"].map(|names| hint(&nodes(names))), [None, None, None, None]);
-        let mut mixed = nodes("ab");
-        mixed[0].format -= 1;
-        assert_eq!(hint(&mixed), None);
     }
 
     #[test]

@@ -5,7 +5,6 @@ use super::reading::read_until;
 use crate::limits::READ_PATIENCE;
 use cluster::runtime::blocking;
 use cluster::{Cluster, ProposeError};
-use faults::Fault;
 use futures::future::BoxFuture;
 use model::directory::view;
 use model::{Feature, GroupId};
@@ -18,19 +17,11 @@ pub async fn supports(cluster: &Cluster, feature: Feature) -> Result<bool, Propo
     Ok(feature.is_in(active_format(cluster, feature.since()).await?))
 }
 
-/// As [`supports`], for work that must go on while the directory has no quorum. It may wait out an election.
-pub async fn supports_if_known(cluster: &Cluster, feature: Feature) -> bool {
-    supports(cluster, feature).await.unwrap_or_else(|_| {
-        tracing::warn!(?feature, "cannot confirm the active format, continuing without the feature");
-        false
-    })
-}
-
 /// The active format if it is below `needed`, otherwise one between the two. Fails as [`supports`] does.
 pub fn active_format(cluster: &Cluster, needed: u32) -> BoxFuture<'_, Result<u32, ProposeError>> {
     Box::pin(async move {
         let local = cluster.active_format_stale();
-        if local >= needed || faults::planted(Fault::FormatReadsStale) {
+        if local >= needed {
             return Ok(local);
         }
         let rows = read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE).await;
@@ -55,17 +46,14 @@ mod tests {
             block_cache_bytes: None,
             witness: false,
         });
-        let options =
-            StartOptions { format: Feature::SpamFilter.since(), ..StartOptions::alone(store.unwrap(), "one") };
+        let options = StartOptions { format: model::FLOOR, ..StartOptions::alone(store.unwrap(), "one") };
         let cluster = Cluster::start(options).await.unwrap();
-        assert_eq!(supports(&cluster, Feature::Conformance).await, Ok(false));
+        assert_eq!(supports(&cluster, Feature::LastPlaces).await, Ok(false));
 
         // From here on every read fails.
         cluster.shutdown().await;
-        assert_eq!(supports(&cluster, Feature::SpamFilter).await, Ok(true));
-        assert_eq!(supports(&cluster, Feature::Conformance).await, Err(ProposeError::Unavailable));
-        assert!(supports_if_known(&cluster, Feature::SpamFilter).await);
-        assert!(!supports_if_known(&cluster, Feature::Conformance).await);
+        assert_eq!(active_format(&cluster, model::FLOOR).await, Ok(model::FLOOR));
+        assert_eq!(supports(&cluster, Feature::LastPlaces).await, Err(ProposeError::Unavailable));
         blocking(move || cluster.store().close()).await.unwrap().unwrap();
     }
 }

@@ -6,8 +6,7 @@ use crate::threads;
 use cluster::{Cluster, ProposeError};
 use model::directory::undelete::retention_seconds;
 use model::mailbox::{MailboxCommand, Rules};
-use model::queue::QueueCommand;
-use model::{Command, Feature, GroupId, MessageId};
+use model::{Command, FLOOR, Feature, GroupId};
 
 /// The command as it is proposed now. New messages get the keys of their threads.
 ///
@@ -21,45 +20,22 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         }
         other => other,
     };
-    let needed = command.feature().map_or(1, Feature::since);
-    let rules = match &command {
-        MailboxCommand::Undelete { .. } => Feature::SickNodes,
-        MailboxCommand::Objects { changes, .. } if changes.destroys_content() => Feature::Dav,
-        _ => Rules::REQUIRED_FEATURE,
-    };
-    let format = active_format(cluster, needed.max(rules.since())).await?;
+    let needed = command.feature().map_or(FLOOR, Feature::since);
+    let format = active_format(cluster, needed).await?;
     if format < needed {
         return Err(ProposeError::Unavailable);
     }
-    let keys = if Feature::AccountIndex.is_in(format) {
-        threads::keys_of(&cluster.bodies(), &command).await.map_err(|error| {
-            tracing::warn!(%error, "failed to read the header of a new message");
-            ProposeError::Unavailable
-        })?
-    } else {
-        Vec::new()
-    };
-    if command.deletes() && retains(cluster, format) {
+    let keys = threads::keys_of(&cluster.bodies(), &command).await.map_err(|error| {
+        tracing::warn!(%error, "failed to read the header of a new message");
+        ProposeError::Unavailable
+    })?;
+    if command.deletes() && retains(cluster) {
         return Ok(Command::Threaded(Rules::of_format(format).retaining(), keys, command));
     }
     Ok(Command::mailbox(format, keys, command))
 }
 
-/// The command that removes a queue message now. It needs the directory's quorum only when a mailbox command does.
-///
-/// # Errors
-/// `Unavailable` when the active format cannot be read.
-pub async fn queue_removal(cluster: &Cluster, message: MessageId) -> Result<QueueCommand, ProposeError> {
-    let format = active_format(cluster, Rules::REQUIRED_FEATURE.since()).await?;
-    Ok(if Feature::SickNodes.is_in(format) {
-        QueueCommand::Discard { message }
-    } else {
-        QueueCommand::Remove { message }
-    })
-}
-
-/// Whether deleted mail is retained at the active `format`. It is when the setting cannot be read: that loses nothing.
-pub fn retains(cluster: &Cluster, format: u32) -> bool {
-    let is_off = || cluster.read_stale(GroupId::DIRECTORY).is_ok_and(|rows| matches!(retention_seconds(&rows), Ok(0)));
-    Feature::Undelete.is_in(format) && !is_off()
+/// Whether deleted mail is retained. It is when the setting cannot be read: that loses nothing.
+pub fn retains(cluster: &Cluster) -> bool {
+    !cluster.read_stale(GroupId::DIRECTORY).is_ok_and(|rows| matches!(retention_seconds(&rows), Ok(0)))
 }

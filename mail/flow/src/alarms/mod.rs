@@ -22,7 +22,7 @@ use mail_core::runner::JobHandle;
 use mail_mailbox::Mailboxes;
 use model::directory::row::AccountRow;
 use model::mailbox::journal::Kind;
-use model::{AccountId, Feature, UnixMillis};
+use model::{AccountId, UnixMillis};
 use protocols_base::store::StoreError;
 use scan::Scan;
 use std::collections::BTreeMap;
@@ -60,9 +60,6 @@ impl Work for Alarms {
     }
 
     async fn look_at(&mut self, account: AccountId, now: UnixMillis) -> Result<Option<UnixMillis>, StoreError> {
-        if !Feature::MailedAlarms.is_in(self.mailboxes.proposer.cluster.active_format_stale()) {
-            return Ok(Some(now + ALARM_RESCAN_WAIT.as_millis() as UnixMillis));
-        }
         self.allowances.retain(|_, allowance| (now + 1..=now + HOUR_MS).contains(&allowance.until));
         let fresh = Allowance { left: ALARMS_PER_HOUR_MAX, until: now + HOUR_MS };
         let mut allowance = self.allowances.get(&account).copied().unwrap_or(fresh);

@@ -4,7 +4,7 @@ use crate::limits::dav::PRINCIPALS_PAGE;
 use crate::recipients::{Sender, admits};
 use model::directory::row::AccountRow;
 use model::directory::{domain_of, groups, tenants, view};
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols_dav::directory::Colleague;
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -22,7 +22,7 @@ pub fn directory_of(
     count: usize,
 ) -> Result<Option<Vec<Colleague>>, ReadError> {
     let domains = domains(rows, address)?;
-    if domains.is_empty() || !view::supports(rows, Feature::Colleagues)? {
+    if domains.is_empty() {
         return Ok(None);
     }
 

@@ -1,6 +1,6 @@
 //! Runs the plans of an import, for the command line and for users. None of them sends mail.
 
-use super::{catch_up, require_format, transact};
+use super::{catch_up, transact};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
@@ -54,7 +54,6 @@ pub fn import<'a>(
 
 /// Cards that only JMAP has written would be doubled.
 async fn prepare(mailboxes: &Mailboxes, owner: &Account, service: Service) -> Result<(), Error> {
-    require_format(mailboxes).await?;
     if service == Service::AddressBooks {
         catch_up(mailboxes, owner).boxed().await?;
     }

@@ -21,27 +21,12 @@ pub use store::look;
 pub use store::read_shard;
 
 use mail_core::delegation::Kinds;
-use mail_core::replication::format::supports;
-use mail_mailbox::Mailboxes;
-use model::Feature;
 use model::limits::{RESOURCE_BYTES_PER_KIND_MAX, RESOURCES_PER_KIND_MAX};
 use protocols_base::store::StoreError;
 use protocols_dav::{Error, Name};
 
-/// The refusal before the format is active.
-pub const NOT_STARTED: &str = "CalDAV and CardDAV start when all nodes are upgraded.";
-
 pub fn add_kinds(kinds: &mut Kinds) {
     kinds.query::<commit::IsMirrorDue>();
-}
-
-/// 503 until every node knows calendars.
-pub async fn require_format(mailboxes: &Mailboxes) -> Result<(), Error> {
-    match supports(&mailboxes.proposer.cluster, Feature::Dav).await {
-        Ok(true) => Ok(()),
-        Ok(false) => Err(Error::Status(503, NOT_STARTED.to_owned())),
-        Err(_) => Err(Error::Unavailable),
-    }
 }
 
 /// What a client is told. Whatever may pass is 503, because clients take a 4xx for final.

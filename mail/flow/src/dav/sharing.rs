@@ -1,7 +1,7 @@
 //! Grants rights on collections. A right's hint is written first and never removed, so no right exists without one.
 
 use super::people::follow;
-use super::{account_at, in_directory, require_format, transact};
+use super::{account_at, in_directory, transact};
 use futures::FutureExt;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
@@ -25,7 +25,6 @@ pub async fn grant(
     identifier: &str,
     rights: Option<Rights>,
 ) -> Result<(), Error> {
-    require_format(mailboxes).await?;
     if !directory.catch_up().await {
         return Err(Error::Unavailable);
     }

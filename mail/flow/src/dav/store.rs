@@ -12,7 +12,7 @@ use mail_core::quota::{read_directory, usage_of};
 use mail_mailbox::Mailboxes;
 use mail_mailbox::reading::source::MessageSource;
 use model::directory::quota::Quota;
-use model::{AccountId, BodyRef, Feature, Read, UnixMillis};
+use model::{AccountId, BodyRef, Read, UnixMillis};
 use protocols_dav::directory::Book;
 use protocols_dav::limits::dav::DIRECTORY_CARDS_MAX;
 use protocols_dav::{Error, Mirror, Store};
@@ -127,10 +127,6 @@ impl Store for AccountStore<'_> {
         let colleagues = directory_of(&rows, owner, &|_| true, DIRECTORY_CARDS_MAX + 1)?;
         let book = colleagues.filter(|all| all.len() <= DIRECTORY_CARDS_MAX).map(|all| Book::of(&all));
         Ok(self.directory.get_or_init(|| book).as_ref())
-    }
-
-    fn has_subscriptions(&self) -> bool {
-        Feature::Subscriptions.is_in(self.shard.cluster.active_format_stale())
     }
 
     fn may_send_as(&self, address: &str) -> Result<bool, Error> {

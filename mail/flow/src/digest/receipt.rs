@@ -195,7 +195,7 @@ mod tests {
     }
 
     fn at(sample: &Sample, now: UnixMillis) -> State {
-        let defaults = Defaults { is_supported: true, folders: Vec::new(), junk_seconds: None };
+        let defaults = Defaults { folders: Vec::new(), junk_seconds: None };
         state_of(sample.rows(), sample.account, MessageId::new(START, [1; 10]), &defaults, now).unwrap()
     }
 

@@ -6,19 +6,17 @@ use crate::delivery::Delivery;
 use crate::delivery::commit::{unavailable, unread};
 use crate::delivery::onward::Forwarding;
 use crate::recipients::{Policy, Sender};
-use cluster::Cluster;
 use cluster::runtime::blocking;
 use futures::future::BoxFuture;
 use mail_core::directory::fold;
 use mail_core::hold_reason::HoldReason;
-use mail_core::replication::format::supports;
 use mail_core::trace::TraceEvent;
 use mail_core::{TRACE, ids};
 use mail_mailbox::reading::source::MessageSource;
 use model::directory::view::Target;
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand, small_body};
-use model::{BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied};
+use model::{BodyRef, Command, GroupId, MessageId, Reply as Applied};
 use protocols_base::address::Address;
 use protocols_smtp::{Recipient, Reply};
 use std::collections::BTreeSet;
@@ -49,7 +47,7 @@ pub fn begin_release<'a>(
 ) -> BoxFuture<'a, Result<Release, Reply>> {
     Box::pin(async move {
         let Delivery { shards, queue, .. } = delivery;
-        if !is_withheld(&shards.cluster, row).await? {
+        if !is_withheld(row) {
             return Ok(Release::By(Box::new(QueueCommand::Retry { message })));
         }
         let former = unchosen(shards, message, former_members(delivery.forwarding(), row).await?).await?;
@@ -100,14 +98,11 @@ pub fn allow_redirect<'a>(
     to: &'a str,
 ) -> BoxFuture<'a, Result<(), Reply>> {
     let shards = &delivery.shards;
-    Box::pin(async move {
-        if is_withheld(&shards.cluster, row).await? { record_choice(shards, queued, to).await } else { Ok(()) }
-    })
+    Box::pin(async move { if is_withheld(row) { record_choice(shards, queued, to).await } else { Ok(()) } })
 }
 
-async fn is_withheld(cluster: &Cluster, row: &QueueRow) -> Result<bool, Reply> {
-    let is_withheld = matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_)));
-    Ok(is_withheld && supports(cluster, Feature::JunkDigest).await.map_err(|_| unavailable())?)
+fn is_withheld(row: &QueueRow) -> bool {
+    matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_)))
 }
 
 /// The remote recipients to whom none of the row's aliases leads now.

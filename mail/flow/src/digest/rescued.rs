@@ -21,7 +21,7 @@ use model::directory::view::Target;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::mailbox::row::{MessageRow, seconds};
-use model::{AccountId, BodyRef, Feature, MessageId, UnixMillis};
+use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols_base::address::Address;
 use protocols_base::mime::fields;
 use protocols_sieve::Edited;
@@ -136,9 +136,6 @@ impl Rescue<'_> {
         };
         let lineage = lineage_of(id, &owner.address, &onward);
         let whole = content(&lineage, body, None);
-        if !shards.cluster.supports_stale(Feature::JunkDigest) {
-            return Err(unavailable());
-        }
         let bodies = shards.cluster.bodies();
         let original = try_blocking(move || Original::read(&bodies, &row)).await?;
         let directory = filters.policy(now).directory;

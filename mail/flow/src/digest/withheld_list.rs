@@ -33,7 +33,7 @@ use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::queue::row::QueueRow;
 use model::queue::{QueueCommand, small_body, view};
-use model::{Command, Feature, GroupId, MessageId, ReadError, Reply, UnixMillis, codec};
+use model::{Command, GroupId, MessageId, ReadError, Reply, UnixMillis, codec};
 use protocols_base::address::Address;
 use protocols_base::store::StoreError;
 use spam::Excerpt;
@@ -280,9 +280,6 @@ async fn describe_held(spam: &SpamFilter, held: Held) -> Result<String, StoreErr
 
 /// Removes what was accepted before `before`, in UTC seconds.
 pub async fn expire(context: &JobContext, shard: GroupId, before: i64) -> Result<(), StoreError> {
-    if !context.cluster.supports_stale(Feature::JunkDigest) {
-        return Ok(());
-    }
     let mut after = None;
     loop {
         let mut page = read_group(&context.cluster, shard, move |from| view::list(from, after, EXPIRY_BATCH)).await?;

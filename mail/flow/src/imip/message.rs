@@ -8,10 +8,9 @@ use crate::scripts::Arrival;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use mail_core::optional::Step;
-use mail_core::replication::format::supports_if_known;
 use mail_mailbox::reading::digests;
 use mail_mailbox::reading::source::MessageSource;
-use model::{BodyRef, Feature, MessageId};
+use model::{BodyRef, MessageId};
 use parking_lot::Mutex;
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols_base::mime::{calendar_text, mentions_calendar, read_range, scheduling_part};
@@ -102,7 +101,7 @@ impl Calendars {
             scan(&MessageSource::of(&bodies, &body))?.map(|found| complete(&calendars, found)).transpose()
         });
         match read.await.unwrap_or_else(|error| Err(error.into())) {
-            Ok(Some(found)) => return supports_if_known(cluster, Feature::Dav).await.then_some(found),
+            Ok(Some(found)) => return Some(found),
             Ok(None) => self.ordinary.insert(id),
             Err(error) => Step::Scheduling.report_failure(id, error),
         }

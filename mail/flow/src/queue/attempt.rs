@@ -26,11 +26,10 @@ use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use mail_core::dkim::Signatures;
 use mail_core::ids;
-use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_through;
 use mail_mailbox::submissions::SubmissionResults;
 use model::queue::QueueCommand;
-use model::{Command, Feature, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
+use model::{Command, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -187,9 +186,8 @@ impl Worker {
         }
         let at_once = Semaphore::new(DESTINATIONS_AT_ONCE);
         let mut sending = self.begin(job, turn, &at_once, cut, known).boxed().await;
-        let notes = supports_if_known(&self.cluster, Feature::PartialResults).boxed().await;
         loop {
-            let note_at = known.note_at().filter(|_| notes && noting.is_none() && !sending.is_empty());
+            let note_at = known.note_at().filter(|_| noting.is_none() && !sending.is_empty());
             tokio::select! {
                 biased;
                 taken = outcome(noting) => {

@@ -7,9 +7,10 @@ use mail_core::accounts::account_of;
 use mail_core::directory::Resolution;
 use mail_core::hold_reason::HoldReason;
 use mail_core::ids;
-use mail_core::replication::rules::{by_latest_rules, queue_removal};
+use mail_core::replication::rules::by_latest_rules;
 use model::directory::import::was_removed;
 use model::mailbox::MailboxCommand;
+use model::queue::QueueCommand;
 use model::{AccountId, Command, ReadError, Reply};
 use protocols_jmap::scheduled::{Due, due};
 use std::time::Duration;
@@ -46,7 +47,7 @@ impl Worker {
                 if let Some(command) = mark {
                     self.change_account(job, command).await?;
                 }
-                let removal = queue_removal(&self.cluster, job.message).await?;
+                let removal = QueueCommand::Discard { message: job.message };
                 self.propose_in_shard(job, Command::Queue(removal)).await?;
                 tracing::info!(id = %job.message, "scheduled message cancelled: deleted by its sender");
                 Ok(false)

@@ -17,7 +17,6 @@ use faults::Fault;
 use mail_core::accounts::{Account, Proposer};
 use mail_core::directory::login_name;
 use mail_core::hold_reason::hold_salvaged;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_core::runner::JobHandle;
 use mail_mailbox::upkeep::sharing_hints;
@@ -32,7 +31,7 @@ use model::mailbox::{MailboxCommand, lookup, row};
 use model::queue::QueueCommand;
 use model::queue::row::{Progress, QueueRecipient};
 use model::salvage::{Lost, Owner, settles_row, spare_operation, split_mark};
-use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
+use model::{AccountId, Command, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
 use protocols_jmap::scheduled;
 use std::collections::BTreeSet;
 use storage::salvage::Record;
@@ -75,7 +74,7 @@ impl Salvage {
                 .await?;
         let mut left = records.iter().filter(|record| record.is_message).count() as u64;
         cluster.record_salvage(0, left);
-        if records.is_empty() || !supports(cluster, Feature::SickNodes).await? {
+        if records.is_empty() {
             return Ok(());
         }
         // Its records come first, and say whose mail the others are.

@@ -113,8 +113,7 @@ impl DeletedMail {
             let (source, account, mut selection) = (self.account, into.id, selection.clone());
             let mut start = present::take_start(&mut selection.cursor)?;
             let filter = self.to_restore(&selection)?;
-            let may_skip =
-                selection.ids.is_none() && self.proposer.cluster.active_format_stale() >= present::FORMAT_MIN;
+            let may_skip = selection.ids.is_none();
             if may_skip && selection.cursor.is_none() && !selection.is_of_resources() {
                 start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
             }

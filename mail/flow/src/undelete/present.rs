@@ -9,9 +9,6 @@ use model::{AccountId, BodyHash, FolderId, ModSeq, Read, ReadError, key};
 use protocols_base::store::StoreError;
 use std::collections::BTreeMap;
 
-/// Nodes of earlier formats reject a cursor with a MODSEQ, and the next page may be requested from any node.
-pub const FORMAT_MIN: u32 = 19;
-
 /// Removes the MODSEQ from a cursor that has one.
 pub fn take_start(cursor: &mut Option<String>) -> Result<Option<ModSeq>, StoreError> {
     let Some((id, start)) = cursor.as_deref().and_then(|cursor| cursor.split_once('-')) else { return Ok(None) };

@@ -13,7 +13,6 @@ use cluster::{Cluster, ReadView};
 use futures::future::join_all;
 use mail_core::accounts::Proposer;
 use mail_core::live::Live;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_core::runner::Outcome;
 use mail_core::time::rfc3339;
@@ -21,7 +20,7 @@ use model::audit::{Record, Row};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, registry, undelete, view};
 use model::mailbox::{MailboxCommand, retained};
-use model::{Command, Feature, GroupId, Read, ReadError, Reply, UnixMillis};
+use model::{Command, GroupId, Read, ReadError, Reply, UnixMillis};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -221,9 +220,6 @@ impl EarlyErasure {
     /// Can be repeated: it does nothing if the row already covers this erasure.
     pub(crate) async fn record(&self, proposer: &Proposer) -> Outcome {
         let cluster = &proposer.cluster;
-        if !supports(cluster, Feature::Audit).await? {
-            return Ok(());
-        }
         let rows = cluster.read(GroupId::DIRECTORY).await?;
         let stored = blocking(move || view::setting(&rows, &registry::UNDELETE_ERASED)).await??;
         if stored.as_deref().and_then(EarlyErasure::parse).is_some_and(|known| known.before >= self.before) {

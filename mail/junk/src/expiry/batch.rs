@@ -45,6 +45,6 @@ impl Batch {
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        Ok(Batch { command: removal::command(from, place, &expired, moment.defaults.is_supported)?, next })
+        Ok(Batch { command: removal::command(from, place, &expired)?, next })
     }
 }

@@ -14,19 +14,11 @@ use model::{AccountId, Read, ReadError};
 use protocols_base::retention;
 use std::ops::ControlFlow;
 
-/// The cluster's state, as far as it decides.
-#[derive(Clone, Copy)]
-pub struct Terms {
-    pub notice: Notice,
-    /// Whether all nodes know format 19.
-    pub is_upgraded: bool,
-}
-
 /// The command that removes one batch; `None` unless Junk can bring `used` down to where `has_room` holds.
 pub fn command(
     from: &dyn Read,
     account: AccountId,
-    Terms { notice, is_upgraded }: Terms,
+    notice: Notice,
     used: Usage,
     has_room: impl Fn(Usage) -> bool,
 ) -> Result<Option<MailboxCommand>, ReadError> {
@@ -45,7 +37,7 @@ pub fn command(
         Ok(ControlFlow::Continue(()))
     })?;
     oldest.truncate(if has_room(left) { FILES_PER_ENTRY } else { 0 });
-    removal::command(from, (account, junk.id), &oldest, is_upgraded)
+    removal::command(from, (account, junk.id), &oldest)
 }
 
 /// What [`command`] could remove if the Junk digest did not hold it back.

@@ -12,7 +12,6 @@ mod spared;
 mod tests;
 
 use crate::spam::SpamFilter;
-use model::Feature;
 use protocols_base::retention::Defaults;
 
 impl SpamFilter {
@@ -20,7 +19,6 @@ impl SpamFilter {
     pub fn retention_defaults(&self) -> Defaults {
         let values = self.node.settings.current();
         Defaults {
-            is_supported: Feature::FolderRetention.is_in(self.node.cluster.active_format_stale()),
             folders: values.folder_retention.clone(),
             junk_seconds: Some(values.junk_retention.as_secs()).filter(|seconds| *seconds > 0 && self.node.is_on()),
         }

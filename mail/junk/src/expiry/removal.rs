@@ -1,12 +1,10 @@
 //! Walks through the oldest mail of a folder, and makes the command that removes some of it.
 
 use crate::limits::FILES_PER_ENTRY;
-use model::mailbox::email::{EmailId, Location};
-use model::mailbox::email_set::{EmailChange, EmailChanges};
-use model::mailbox::row::{self, MessageRow};
-use model::mailbox::{MailboxCommand, lookup, view};
+use model::mailbox::row::MessageRow;
+use model::mailbox::{MailboxCommand, view};
 use model::txn::prefix_end;
-use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet, codec, key};
+use model::{AccountId, BodyHash, FolderId, Read, ReadError, Reply, Uid, UidSet, codec, key};
 use std::ops::ControlFlow;
 
 /// How many messages a [`command`] has removed; `None` when it was refused.
@@ -43,38 +41,13 @@ pub(super) fn scan(
 }
 
 /// The one entry that removes these messages unless they change first. After a STORE and before an EXPUNGE, their owner
-/// could rescue them with `\Deleted` set, and lose them later. `is_upgraded` says that all nodes know format 19.
+/// could rescue them with `\Deleted` set, and lose them later.
 pub(super) fn command(
     from: &dyn Read,
     (account, folder): (AccountId, FolderId),
     messages: &[(Uid, BodyHash)],
-    is_upgraded: bool,
 ) -> Result<Option<MailboxCommand>, ReadError> {
-    if !is_upgraded {
-        return destroy_last_copies(from, (account, folder), messages);
-    }
     let uids: UidSet = messages.iter().map(|(uid, _)| *uid).collect();
     let latest = view::states_of(from, account, folder, &uids)?.iter().map(|state| state.modseq).max();
     Ok(latest.map(|since| MailboxCommand::ExpungeUnchanged { account, folder, uids, since }))
-}
-
-/// Earlier formats can remove only whole Emails on a condition. The other messages wait for the end of the upgrade.
-fn destroy_last_copies(
-    from: &dyn Read,
-    (account, folder): (AccountId, FolderId),
-    messages: &[(Uid, BodyHash)],
-) -> Result<Option<MailboxCommand>, ReadError> {
-    let Some(index) = lookup::index(from, account)? else { return Ok(None) };
-    let mut changes = Vec::new();
-    for (uid, hash) in messages {
-        let id = EmailId::of(hash);
-        let only = [Location { folder, uid: *uid }];
-        // An Email has no places with `\Deleted`.
-        let is_shown = row::state(from, account, folder, *uid)?.is_some_and(|it| !it.flags.contains(Flags::DELETED));
-        if is_shown && lookup::email(from, account, id)?.is_some_and(|email| email.locations == only) {
-            changes.push(EmailChange::Destroy(id));
-        }
-    }
-    let changes = EmailChanges { if_in_state: Some(index.emails), changes };
-    Ok((!changes.changes.is_empty()).then_some(MailboxCommand::Emails { account, changes }))
 }

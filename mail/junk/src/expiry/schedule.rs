@@ -97,7 +97,7 @@ impl Schedule {
             // choice, this is shown and can be changed.
             if is_archive && folder.row.special_use != Some(SpecialUse::Trash) && rule.source != Source::Owner {
                 let keep = retention::change(from, account, folder.id, Some(0))?;
-                changed_choices.extend(keep.filter(|_| defaults.is_supported));
+                changed_choices.extend(keep);
                 continue;
             }
             let chosen = choice.map(|row| row.changed);

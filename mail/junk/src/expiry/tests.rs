@@ -1,7 +1,7 @@
 //! Expiry and eviction in an account in memory. All of its mail was saved on day 0.
 
 use super::batch::Batch;
-use super::eviction::{self, Terms};
+use super::eviction;
 use super::schedule::{Moment, Schedule};
 use crate::limits::expiry::EXAMINED_PER_BATCH_MAX;
 use crate::spam::digest::announced::Notice;
@@ -23,7 +23,7 @@ const DAY_SECONDS: u64 = 86_400;
 fn on_day(day: u64) -> Moment {
     let seconds = 10 * DAY_SECONDS;
     let folders = vec![(Selector::Role(SpecialUse::Trash), seconds), (Selector::Name("News".into()), seconds)];
-    let defaults = Defaults { is_supported: true, folders, junk_seconds: Some(seconds) };
+    let defaults = Defaults { folders, junk_seconds: Some(seconds) };
     Moment { defaults, now: 1_000_000_000_000 + day * DAY_SECONDS * 1000, junk_since: Some(0), ..Moment::default() }
 }
 
@@ -141,12 +141,9 @@ fn the_time_counts_from_when_a_rule_began() {
 }
 
 #[test]
-fn neither_a_leap_of_the_clock_nor_an_old_format_lets_a_folder_expire() {
+fn a_leap_of_the_clock_lets_no_folder_expire() {
     let sample = &mut sample();
     sample.append("News", &["old"]);
-    let mut mixed = on_day(1);
-    mixed.defaults.is_supported = false;
-    assert_eq!(Schedule::read(sample.rows(), sample.account, &mixed).unwrap().records, []);
     search(sample, &on_day(1));
     let mut leapt = on_day(101);
     leapt.leap = cluster::clock::Leap::between(leapt.now - 100 * DAY_SECONDS * 1000, leapt.now);
@@ -256,8 +253,8 @@ fn eviction_passes_over_what_is_spared() {
     mark(sample, "Junk", (1, 1), Flags::NONE, &["NonJunk"]);
     let down_to = |sample: &Sample, messages: u64| {
         let used = Usage { bytes: 100, messages: 3 };
-        let terms = Terms { notice: Notice::default(), is_upgraded: true };
-        eviction::command(sample.rows(), sample.account, terms, used, |left| left.messages <= messages).unwrap()
+        eviction::command(sample.rows(), sample.account, Notice::default(), used, |left| left.messages <= messages)
+            .unwrap()
     };
     assert_eq!(down_to(sample, 0), None);
     choose(sample, "Junk", Some(0));
@@ -280,19 +277,6 @@ fn only_mail_that_the_digest_alone_keeps_is_held() {
     assert_eq!([held(sample, true), held(sample, false)], [Usage { bytes: 6, messages: 1 }, Usage::default()]);
     choose(sample, "Junk", Some(0));
     assert_eq!(held(sample, true), Usage::default());
-}
-
-#[test]
-fn before_the_upgrade_only_last_copies_go_and_nothing_gets_a_flag() {
-    let sample = &mut sample();
-    sample.append("Junk", &["copied", "alone"]);
-    sample.append("INBOX", &["copied"]);
-    let mut mixed = on_day(11);
-    mixed.defaults.is_supported = false;
-    search(sample, &mixed);
-    let states = view::states(sample.rows(), sample.account, id(sample, "Junk")).unwrap();
-    assert_eq!(Vec::from_iter(states.iter().map(|state| (state.uid, state.flags))), [(1, Flags::NONE)]);
-    assert_eq!((left_on(sample, 11, "Junk").len(), uids(sample, "INBOX")), (0, vec![1]));
 }
 
 #[test]

@@ -7,10 +7,8 @@ use crate::spam::FilterNode;
 use cluster::runtime::blocking;
 use mail_core::accounts::Account;
 use mail_core::directory::{local_domain, normalise_new_address, unquoted};
-use mail_core::replication::format::supports;
 use model::directory::domain_of;
 use model::directory::spam::{SpamCommand, list, listing};
-use model::format::Feature;
 use model::{Read, ReadError, Refusal, Reply};
 use spam::Author;
 use spam::reason::{Cause, Reason};
@@ -100,9 +98,6 @@ impl SenderLists {
         action: Option<ListAction>,
     ) -> Result<String, ListError> {
         let (sender, limit) = (parse_sender(sender)?, scope.entries_max());
-        if !supports(&self.node.cluster, Feature::SpamFilter).await.map_err(unavailable)? {
-            return Err(ListError::Refused("allow and block lists need format 17; upgrade all nodes first".into()));
-        }
         let command = SpamCommand::SetListing { scope, sender: sender.clone(), listing: action };
         let Reply::Refused(refusal) = self.node.propose(command).await.map_err(unavailable)? else {
             // So that the next message on this node finds it.

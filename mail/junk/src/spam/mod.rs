@@ -57,7 +57,7 @@ impl SpamFilter {
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
     ) -> SpamFilter {
-        let node = Arc::new(FilterNode { cluster, directory, settings, clock, metrics, has_format: false.into() });
+        let node = Arc::new(FilterNode { cluster, directory, settings, clock, metrics });
         let samples = Samples { node: node.clone(), follower: Arc::default() };
         SpamFilter {
             judge: Judge { node: node.clone(), samples: samples.clone(), evidence: Arc::default() },

@@ -6,10 +6,7 @@ use mail_core::directory::Directory;
 use mail_core::metrics::Metrics;
 use mail_core::runner::JobContext;
 use mail_core::settings::Settings;
-use model::Feature;
-use model::directory::view;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// See the module.
 pub struct FilterNode {
@@ -18,8 +15,6 @@ pub struct FilterNode {
     pub settings: Settings,
     pub clock: Arc<dyn Clock>,
     pub metrics: Arc<Metrics>,
-    /// The active format never falls.
-    pub(super) has_format: AtomicBool,
 }
 
 impl FilterNode {
@@ -38,16 +33,8 @@ impl FilterNode {
         Delegator::new(self.cluster.clone())
     }
 
-    /// Whether `spam-filter` is set and all nodes have the filter: a flag can set it during an upgrade.
+    /// Whether `spam-filter` is set.
     pub fn is_on(&self) -> bool {
-        self.settings.current().spam_filter && self.is_supported()
-    }
-
-    fn is_supported(&self) -> bool {
-        let read = || self.directory.with_rows(|rows| view::supports(rows, Feature::SpamFilter));
-        if !self.has_format.load(Relaxed) && read().unwrap_or(false) {
-            self.has_format.store(true, Relaxed);
-        }
-        self.has_format.load(Relaxed)
+        self.settings.current().spam_filter
     }
 }

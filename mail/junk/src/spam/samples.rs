@@ -6,12 +6,11 @@ use crate::spam::follower::Follower;
 use cluster::ProposeError;
 use mail_core::directory::normalise_address;
 use mail_core::ids;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
 use model::directory::DirectoryCommand;
 use model::directory::spam::{AddressHash, Label, MessageKey, Origin, Sample, SpamCommand};
 use model::limits::{CORRESPONDENTS_PER_ENTRY_MAX, SPAM_FEATURES_MAX, SPAM_SAMPLES_PER_ENTRY_MAX};
-use model::{AccountId, Feature, Reply};
+use model::{AccountId, Reply};
 use spam::{Excerpt, Features};
 use std::sync::Arc;
 
@@ -142,11 +141,8 @@ impl FilterNode {
     /// Proposes one entry, and retries it through elections.
     ///
     /// # Errors
-    /// When the directory accepts no writes; `Unavailable` also while a node's release lacks the filter.
+    /// When the directory accepts no writes.
     pub async fn propose(&self, command: SpamCommand) -> Result<Reply, ProposeError> {
-        if !supports(&self.cluster, Feature::SpamFilter).await? {
-            return Err(ProposeError::Unavailable);
-        }
         let (operation, command) = (ids::operation(self.clock.now()), DirectoryCommand::Spam(command));
         propose_in_directory(&self.cluster, operation, command).await
     }

@@ -45,8 +45,7 @@ impl Writer for ByProposal {
 
     fn audit(&self, mut row: Row) -> BoxFuture<'static, Result<(), String>> {
         row.record.node = self.cluster.status().node_name;
-        row.subjects = row.subjects.filter(|_| self.cluster.supports_stale(Feature::AuditSubjects));
-        let proposed = self.propose(Some(Feature::Audit), Command::audited(row, None));
+        let proposed = self.propose(None, Command::audited(row, None));
         async move {
             match proposed.await? {
                 Reply::Done => Ok(()),

@@ -6,13 +6,13 @@ use mail_api::admin::Source;
 use mail_core::ids;
 use model::audit::{Record, Row, Subjects};
 use model::directory::{domain_of, links, view};
-use model::{Feature, Read, ReadError};
+use model::{Read, ReadError};
 
 impl Sources {
-    /// For the entries of a login by the user `id`. `None` if that user has an account, or there is no audit log yet.
+    /// For the entries of a login by the user `id`. `None` if that user has an account.
     pub(super) fn login_record(&self, source: &Source, id: &str, address: &str) -> Result<Option<Row>, ReadError> {
         let command = self.directory.with_rows(|rows| command(rows, source, id, address))?;
-        let Some(command) = command.filter(|_| self.cluster.supports_stale(Feature::Audit)) else { return Ok(None) };
+        let Some(command) = command else { return Ok(None) };
         let domain = domain_of(address).to_owned();
         let record = Record {
             id: ids::operation(self.clock.now()),
@@ -27,7 +27,7 @@ impl Sources {
             is_unfinished: false,
         };
         let subjects = Subjects { domains: vec![domain], is_password_link: false };
-        Ok(Some(Row { record, subjects: self.cluster.supports_stale(Feature::AuditSubjects).then_some(subjects) }))
+        Ok(Some(Row { record, subjects: Some(subjects) }))
     }
 }
 

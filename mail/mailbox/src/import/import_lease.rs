@@ -9,12 +9,10 @@ use crate::limits::{
 use cluster::ProposeError;
 use cluster::runtime::{Instant, JoinHandle, sleep, spawn, timeout};
 use mail_core::accounts::Account;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use model::directory::registry::{IMPORT_LEASE, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
-use model::format::Feature;
 use model::{Command, GroupId, Reply};
 use parking_lot::Mutex;
 use protocols_base::store::StoreError;
@@ -84,20 +82,17 @@ impl Row for Setting {
 }
 
 impl Mailboxes {
-    /// Takes the account's lease, also from an earlier import on this node. `None` before the format has leases.
+    /// Takes the account's lease, also from an earlier import on this node.
     ///
     /// # Errors
     /// See [`LeaseError`].
-    pub async fn lease_for_import(&self, owner: &Account) -> Result<Option<ImportLease>, LeaseError> {
+    pub async fn lease_for_import(&self, owner: &Account) -> Result<ImportLease, LeaseError> {
         let cluster = &self.proposer.cluster;
-        if !supports(cluster, Feature::ImportLeases).await.map_err(|_| StoreError::Unavailable)? {
-            return Ok(None);
-        }
         let row = Setting(self.clone(), IMPORT_LEASE.of(owner.id));
         let lease = take(row, cluster.node().0.to_string(), self.proposer.operation().to_string()).await?;
         // What the last holder has left in the shard's log is applied before this entry, so a listing shows it.
         self.proposer.create_account(owner).await?;
-        Ok(Some(lease))
+        Ok(lease)
     }
 }
 

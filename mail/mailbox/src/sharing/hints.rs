@@ -18,7 +18,6 @@ use bytes::Bytes;
 use cluster::runtime::blocking;
 use mail_core::accounts::{Account, Proposer};
 use mail_core::delegation::{Kinds, Query};
-use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_until;
 use model::directory::registry::{self, Family, SettingKey};
 use model::directory::settings::Swap;
@@ -27,7 +26,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
-use model::{AccountId, Command, Feature, FolderId, GroupId, Read, ReadError};
+use model::{AccountId, Command, FolderId, GroupId, Read, ReadError};
 use protocols_base::store::StoreError;
 use serde::{Deserialize, Serialize};
 
@@ -133,10 +132,7 @@ impl Mailboxes {
             }
             Place::Directory(name) => {
                 let version = self.look_up(GroupId::DIRECTORY, |from| view::setting(from, &name)).await?;
-                if version.is_none()
-                    || !supports_if_known(&self.proposer.cluster, Feature::SettingSwaps).await
-                    || self.is_shared_after_fence(owner, other, folder).await?
-                {
+                if version.is_none() || self.is_shared_after_fence(owner, other, folder).await? {
                     return Ok(());
                 }
                 self.change_hint(DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name, version, None)] }).await

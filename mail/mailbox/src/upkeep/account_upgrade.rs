@@ -1,8 +1,8 @@
 //! Indexes the accounts that were made before format 5, in the background, while they are used: the leader of a shard reads the
 //! headers of their mail and proposes part after part ([`model::mailbox::upgrade`]).
 
-use crate::limits::{FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOKS, PROPOSAL_DEADLINE};
-use cluster::runtime::{blocking, sleep};
+use crate::limits::{INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOKS, PROPOSAL_DEADLINE};
+use cluster::runtime::blocking;
 use cluster::{Bodies, ReadView};
 use mail_core::accounts::Proposer;
 use mail_core::replication::propose::propose_until;
@@ -11,15 +11,12 @@ use mail_core::threads::keys_of_stored;
 use model::limits::INDEXED_PER_ENTRY_MAX;
 use model::mailbox::upgrade::{self, IndexPart};
 use model::mailbox::{MailboxCommand, Rules};
-use model::{AccountId, Command, Feature, GroupId, Refusal, Reply};
+use model::{AccountId, Command, GroupId, Refusal, Reply};
 use std::io;
 
 /// Stops after some `looks` in vain: nodes may have made accounts by the earlier rules while the format rose.
 pub async fn round(proposer: &Proposer, shard: GroupId, looks: &mut u32) -> Outcome {
     if *looks < INDEX_LOOKS {
-        while !proposer.cluster.supports_stale(Feature::AccountIndex) {
-            sleep(FORMAT_LOOK_INTERVAL).await;
-        }
         match index_shard(proposer, shard).await? {
             0 => *looks += 1,
             accounts => tracing::info!(%shard, accounts, "indexed accounts from an earlier release"),

@@ -59,7 +59,7 @@ pub async fn remove_mailboxes(
 ) -> Result<(), ProposeError> {
     remove_from_shard(cluster, clock, shard, account).await?;
     for _ in 0..REAP_ENTRIES_MAX {
-        let command = by_latest_rules(cluster, next_step(cluster, account).await).await?;
+        let command = by_latest_rules(cluster, next_step(account)).await?;
         let reply = propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT).await?;
         if reply != (Reply::Reaped { more: true }) {
             break;

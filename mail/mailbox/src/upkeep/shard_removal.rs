@@ -7,8 +7,9 @@ use mail_core::ids;
 use mail_core::limits::{ADMIN_PROPOSE_TIMEOUT, READ_PATIENCE};
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::reading::read_until;
-use mail_core::replication::rules::{by_latest_rules, queue_removal};
+use mail_core::replication::rules::by_latest_rules;
 use model::mailbox::MailboxCommand;
+use model::queue::QueueCommand;
 use model::{AccountId, Command, GroupId};
 use protocols_jmap::scheduled::{Cancellation, cancel_all};
 
@@ -33,7 +34,7 @@ pub async fn remove_from_shard(
         propose(by_latest_rules(cluster, mark).await?).await?;
     }
     for message in messages {
-        propose(Command::Queue(queue_removal(cluster, message).await?)).await?;
+        propose(Command::Queue(QueueCommand::Discard { message })).await?;
         tracing::info!(id = %message, "scheduled message cancelled: its account was removed");
     }
     // Refused only when the shard never had it or has removed it before.

@@ -4,9 +4,7 @@ use super::Acme;
 use super::rows::{Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
 use crate::limits::acme::COMMAND_TRIES_MAX;
-use mail_api::admin::{AcmeOptions, AcmeStatus, AdminError, ErrorCode};
-use mail_core::replication::format::supports;
-use model::Feature;
+use mail_api::admin::{AcmeOptions, AcmeStatus, AdminError};
 use model::directory::registry;
 
 impl From<StoreError> for AdminError {
@@ -21,20 +19,11 @@ impl From<StoreError> for AdminError {
 }
 
 impl Acme {
-    /// Whether all nodes run a release that knows the rows.
-    pub async fn is_supported(&self) -> Result<bool, AdminError> {
-        Ok(supports(&self.cluster, Feature::SettingSwaps).await.map_err(unavailable)?)
-    }
-
     /// With `reset`, options that are left out get their defaults instead of their stored values.
     ///
     /// # Errors
     /// `Refused` for wrong options; `Unavailable` without a quorum.
     pub async fn turn_on(&self, options: AcmeOptions, reset: bool) -> Result<AcmeStatus, AdminError> {
-        if !self.is_supported().await? {
-            let error = AdminError::refused("upgrade all nodes to this release before turning ACME on");
-            return Err(error.code(ErrorCode::UpgradeNeeded).remedy("see: mailnode node list"));
-        }
         self.barrier().await?;
         let mut common = self.read(Common::read).await?;
         let configuration = common.configuration.turned_on(options, reset).map_err(AdminError::refused)?;

@@ -4,7 +4,6 @@
 use super::Acme;
 use super::rows::{Row, StoreError};
 use mail_api::admin::AdminError;
-use model::Feature;
 use model::directory::registry;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +26,7 @@ impl Acme {
     }
 
     /// Stores `own` if the name has no certificate or `own` `replaces` it, and returns the one that the name has then.
-    /// `None` until all nodes are upgraded, or if it has to be offered again.
+    /// `None` if it has to be offered again.
     ///
     /// # Errors
     /// Without a quorum.
@@ -37,10 +36,6 @@ impl Acme {
         own: Fallback,
         replaces: bool,
     ) -> Result<Option<Fallback>, AdminError> {
-        if !self.cluster.supports_stale(Feature::FallbackCertificates) {
-            return Ok(None);
-        }
-
         let mut row = self.fallback_row(hostname).await?;
         if row.is_none() || replaces {
             match self.commit(vec![row.set(Some(own))]).await {

@@ -4,7 +4,6 @@ use super::Admin;
 use mail_api::admin::AdminError;
 use mail_api::execute;
 use mail_core::backup_settings::resuming_alerts;
-use model::Feature;
 
 execute! { admin: Admin;
     AlertResume => resume(admin).await,
@@ -13,7 +12,6 @@ execute! { admin: Admin;
 /// Does nothing unless they are paused.
 pub(super) async fn resume(admin: &Admin) -> Result<(), AdminError> {
     let Some(command) = admin.read_directory(resuming_alerts).await? else { return Ok(()) };
-    admin.needs_format(Feature::SettingSwaps, "resuming alerts").await?;
     // Whatever has changed the row meanwhile has resumed them, too.
     admin.try_to_change_directory(command).await.map(drop)
 }

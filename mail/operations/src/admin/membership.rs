@@ -14,7 +14,7 @@ use model::directory::members::MemberCommand;
 use model::directory::row::{GroupRow, NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::zones::{self, Zones};
 use model::directory::{DirectoryCommand, registry, view, witnesses};
-use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
+use model::{GroupId, NodeId, Refusal, Reply, hex};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -76,7 +76,6 @@ async fn revoke_token(admin: &Admin, text: &str) -> Result<(), AdminError> {
     let Some(token) = hex::decode(id) else {
         return Err(AdminError::refused("invalid token ID: expected 16 hexadecimal digits").see("mailnode token list"));
     };
-    admin.needs_format(Feature::TokenRevocation, "revoking tokens").await?;
     let refused = |reason: &str| AdminError::refused(format!("{id}: {reason}"));
     match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
         Reply::Refused(Refusal::NotFound) => {
@@ -109,7 +108,6 @@ async fn set_zone(admin: &Admin, name: &str, zone: Option<&str>) -> Result<(), A
     let (node, _) = find(admin, name)?;
     let zone = zone.map(zones::parse_name).transpose();
     let zone = zone.map_err(|expected| AdminError::refused(format!("invalid zone: {expected}")))?;
-    admin.needs_format(Feature::Zones, "setting zones").await?;
     let command = DirectoryCommand::SetSetting { name: registry::NODE_ZONE.of(node), value: zone.map(Into::into) };
     admin.change_directory(command).await?;
     Ok(())

@@ -3,7 +3,7 @@
 use super::Admin;
 use super::addresses::references::is_routed;
 use super::arguments::target_address;
-use super::errors::{accepted, blocking, transient, unavailable, unreadable};
+use super::errors::{accepted, blocking, unreadable};
 use super::paging::fitting;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use crate::listing::Pattern;
@@ -16,8 +16,6 @@ use mail_core::TRACE;
 use mail_core::directory::routing::Hop;
 use mail_core::directory::{Directory, Resolution};
 use mail_core::hold_reason::{HoldReason, RelayFault};
-use mail_core::replication::format::supports;
-use mail_core::replication::rules::queue_removal;
 use mail_core::retry::Expiry;
 use mail_core::time::rfc3339;
 use mail_core::trace::TraceEvent;
@@ -27,7 +25,7 @@ use mail_mailbox::submissions::SubmissionResults;
 use model::directory::view::{NoTarget, Target, split_subaddress};
 use model::queue::row::{Progress, QueueRow};
 use model::queue::{HELD, QueueCommand, view};
-use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
+use model::{Command, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
 use std::collections::BTreeSet;
 
 execute! { admin: Admin;
@@ -139,10 +137,6 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
     let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let is_release = change == QueueChange::Release;
-    let removal_command = || async move {
-        let command = Box::pin(queue_removal(&admin.services.cluster, message)).await;
-        command.map_err(transient)
-    };
     let command = match change {
         QueueChange::Retry if is_held(&row) => {
             return Err(AdminError::refused("the message is on hold")
@@ -155,7 +149,7 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
             let begun = begin_release(&admin.services.delivery, shard, message, &row).await;
             match begun.map_err(|reply| AdminError::unavailable(reply.to_string()))? {
                 Release::By(command) => *command,
-                Release::Replaced => removal_command().await?,
+                Release::Replaced => QueueCommand::Discard { message },
                 Release::Refused(former) => {
                     let reason = format!("none of its aliases leads to {} now; it stays on hold", former.join(", "));
                     return Err(AdminError::refused(reason)
@@ -164,7 +158,7 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
                 }
             }
         }
-        QueueChange::Remove => removal_command().await?,
+        QueueChange::Remove => QueueCommand::Discard { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
         QueueChange::Redirect { from, to } => {
             let command = redirection(admin, message, row.clone(), from, &to).await?;
@@ -175,14 +169,9 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
             command
         }
     };
-    if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
-        admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;
-    }
     let cluster = &admin.services.cluster;
     let removal = match command {
-        QueueCommand::Remove { .. } | QueueCommand::Discard { .. } => {
-            SubmissionResults::of_removal(cluster, shard, message).await
-        }
+        QueueCommand::Discard { .. } => SubmissionResults::of_removal(cluster, shard, message).await,
         _ => None,
     };
     match admin.try_to_propose(shard, Command::Queue(command)).await? {
@@ -236,12 +225,7 @@ async fn redirection(
         Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
             Err(AdminError::refused(format!("{to}: no such local user")))
         }
-        Resolution::Targets(targets)
-            if let [Target::Account { account, .. }] = *targets
-                && supports(&admin.services.cluster, Feature::SickNodes)
-                    .await
-                    .map_err(|error| unavailable(&error))? =>
-        {
+        Resolution::Targets(targets) if let [Target::Account { account, .. }] = *targets => {
             Ok(QueueCommand::RedirectTo { message, from, to, account })
         }
         Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => {

@@ -28,9 +28,6 @@ async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result
         SendingLimitChange::Set { connections, per_minute } => Some(SendingLimit { connections, per_minute }),
         SendingLimitChange::Remove => None,
     };
-    if limit.is_some() && exchanges(name).is_some() {
-        admin.needs_format(model::Feature::RelayRules, "a limit by MX").await?;
-    }
     let value = limit.map(|limit| SettingValue(limit.to_string()));
     admin.set_setting(setting(destination.as_deref()), value).await?;
     Ok(())

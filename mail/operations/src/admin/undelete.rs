@@ -22,7 +22,7 @@ use model::directory::inventory::departure;
 use model::directory::registry;
 use model::directory::undelete::{self, Retired};
 use model::directory::{DirectoryCommand, domain_aliases, holders, masks, view};
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols_base::store::StoreError;
 
 execute! { admin: Admin, caller: Caller;
@@ -112,7 +112,6 @@ async fn page(
     selection: &Selection,
     action: UndeleteAction,
 ) -> Result<DeletedPage, AdminError> {
-    admin.needs_format(Feature::Undelete, "using undelete").await?;
     let (mail, retired) = match removed {
         None => (DeletedMail::of(proposer(admin), &existing(admin, name)?), None),
         Some(id) => {

@@ -4,11 +4,10 @@
 use super::Alerts;
 use crate::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
 use mail_core::ids;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, registry};
-use model::{Feature, Refusal, Reply, UnixMillis, hex};
+use model::{Refusal, Reply, UnixMillis, hex};
 use serde::{Deserialize, Serialize};
 
 /// What an alert is about.
@@ -240,9 +239,6 @@ impl Alerts {
 
     /// `false` when the row has changed meanwhile.
     pub(super) async fn swap(&self, swap: Swap) -> Result<bool, String> {
-        if !supports(&self.cluster, Feature::SettingSwaps).await.map_err(|error| error.to_string())? {
-            return Err("not all nodes are upgraded".to_owned());
-        }
         let command = DirectoryCommand::SwapSettings { swaps: vec![swap] };
         let operation = ids::operation(self.clock.now());
         match propose_in_directory(&self.cluster, operation, command).await {

@@ -9,10 +9,9 @@ use cluster::runtime::{blocking, blocking_with};
 use mail_api::admin::{BackupAccess, BackupSet, BackupTarget};
 use mail_core::backup_settings::{Settings, State};
 use mail_core::ids;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
 use mail_core::replication::reading::read_until;
-use model::{Feature, GroupId};
+use model::GroupId;
 use std::path::Path;
 
 /// The target that `access` names. What it leaves out comes from the settings, if they have the same URL.
@@ -67,9 +66,6 @@ impl Backup {
         (every_s, keep_s): (Option<u64>, Option<u64>),
         work: Work,
     ) -> Result<BackupSet> {
-        if !supports(&self.cluster, Feature::Backup).await? {
-            return Err(BackupError::UpgradeNeeded);
-        }
         let before = self.latest_settings().await?;
         let (known_key, generated) = (key_of(&access, before.as_ref())?, Key::generate());
         let new_key = known_key.is_none().then(|| generated.clone());

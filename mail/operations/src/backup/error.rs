@@ -20,8 +20,6 @@ pub enum BackupError {
     /// The cluster or the local disk has failed; trying again may help.
     #[error("{0}")]
     Unavailable(String),
-    #[error("upgrade all nodes to this release before setting a backup")]
-    UpgradeNeeded,
 }
 
 macro_rules! unavailable_from {
@@ -51,9 +49,6 @@ impl From<BackupError> for AdminError {
             BackupError::Damaged(reason) | BackupError::Refused(reason) => AdminError::refused(reason),
             BackupError::Target(reason) => AdminError::unavailable(reason).code(ErrorCode::BackupTarget),
             BackupError::Unavailable(reason) => AdminError::unavailable(reason),
-            BackupError::UpgradeNeeded => {
-                AdminError::refused(error.to_string()).code(ErrorCode::UpgradeNeeded).remedy("see: mailnode node list")
-            }
         }
     }
 }

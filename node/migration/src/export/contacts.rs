@@ -2,7 +2,7 @@
 
 use super::super::calendars::books::{BookFile, INDEX};
 use super::super::report::Report;
-use super::personal::{create, is_unknown_request, stem, unexpected};
+use super::personal::{call, create, stem, unexpected};
 use mail_api::admin::{AddressBookItem, MessageItem, TransferReply, TransferRequest};
 use node_server::admin::TransferClient;
 use protocols_jmap::contacts::export::of_vcard;
@@ -32,17 +32,9 @@ pub fn all(node: &mut TransferClient, path: &Path, report: &mut Report) -> io::R
     Ok(file.map(|_| "the contacts, for `mailnode import contacts`".to_owned()))
 }
 
-pub fn by_book(node: &mut TransferClient, directory: &Path, report: &mut Report) -> io::Result<Option<String>> {
-    let books = match node.call(&TransferRequest::AddressBooks) {
-        Ok(TransferReply::AddressBooks(books)) => books,
-        Ok(_) => return Err(unexpected()),
-        // A cluster before format 19 has one book.
-        Err(error) if error.is_refusal() => return Ok(None),
-        Err(error) if is_unknown_request(&error) => {
-            report.note("contacts", "a node of an earlier release does not say which address book has a contact");
-            return Ok(None);
-        }
-        Err(error) => return Err(io::Error::other(error)),
+pub fn by_book(node: &mut TransferClient, directory: &Path, _: &mut Report) -> io::Result<Option<String>> {
+    let TransferReply::AddressBooks(books) = call(node, &TransferRequest::AddressBooks)? else {
+        return Err(unexpected());
     };
     if books.len() < 2 {
         return Ok(None);

@@ -17,10 +17,10 @@ use std::time::{Duration, SystemTime};
 const KEYWORDS_MAX: usize = 26;
 
 /// Follows the [`identity`] in the name of each file.
-pub const NAME_MARK: &str = ".mailnode,";
+const NAME_MARK: &str = ".mailnode,";
 
 /// The date, UID and hash of a message, as all releases have named its file.
-pub fn identity(item: &MessageItem) -> String {
+fn identity(item: &MessageItem) -> String {
     format!("{}.U{}H{}", item.internal_date.max(0), item.uid, item.hash.get(..16).unwrap_or(""))
 }
 

@@ -22,7 +22,7 @@ struct Mark {
 pub enum Occupant {
     /// It has no mark and no mail.
     Nobody,
-    /// It has mail without a mark, as earlier releases wrote it.
+    /// It has mail without a mark.
     Unknown,
     /// The account that is exported.
     Same,

@@ -10,10 +10,8 @@ mod personal;
 mod surplus;
 #[cfg(test)]
 mod tests;
-mod unmarked;
 
 pub use mark::{Occupant, mark};
-pub use unmarked::Unmarked;
 
 use super::folder_list::{self, FOLDER_LIST};
 use super::progress::Progress;

@@ -6,7 +6,7 @@ use super::super::folder_list::PERSONAL;
 use super::super::report::Report;
 use mail_api::admin::{TransferReply, TransferRequest};
 use model::directory::inventory::Holding;
-use node_server::admin::{ClientError, TransferClient};
+use node_server::admin::TransferClient;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::fs::{self, File};
@@ -34,20 +34,7 @@ const PARTS: [(Holding, &str, Part); 6] = [
 /// A part that fails is a problem of the report, and keeps its earlier files.
 pub fn export(node: &mut TransferClient, directory: &Path, report: &mut Report) {
     let directory = directory.join(PERSONAL);
-    for (holding, name, part) in PARTS {
-        // The parts are in the order of the releases that brought them.
-        let first_of_release = match holding {
-            Holding::Script => Some((TransferRequest::Scripts, "scripts, contacts, identities and calendars")),
-            Holding::Calendars => Some((TransferRequest::Calendars, "calendars")),
-            _ => None,
-        };
-        if let Some((request, rest)) = first_of_release
-            && node.call(&request).is_err_and(|error| is_unknown_request(&error))
-        {
-            let reason = "the node has closed the connection, as an earlier release does";
-            let remedy = "restart it with this release and export again";
-            return report.note(PERSONAL, format!("{rest} are not exported: {reason}; {remedy}"));
-        }
+    for (_, name, part) in PARTS {
         let (path, partial) = (directory.join(name), directory.join(format!("{name}.part")));
         let written = remove(&partial).and_then(|()| part(node, &partial, report)).and_then(|what| {
             remove(&path)?;
@@ -59,12 +46,6 @@ pub fn export(node: &mut TransferClient, directory: &Path, report: &mut Report) 
             Err(error) => report.problem(format!("{PERSONAL}/{name}"), error.to_string()),
         }
     }
-}
-
-/// A node closes the connection on a request that it cannot decode.
-pub fn is_unknown_request(error: &ClientError) -> bool {
-    let closed = [io::ErrorKind::UnexpectedEof, io::ErrorKind::ConnectionReset];
-    matches!(error, ClientError::Broken(error) if closed.contains(&error.kind()))
 }
 
 fn remove(path: &Path) -> io::Result<()> {
@@ -140,11 +121,7 @@ fn masked_addresses(node: &mut TransferClient, path: &Path, _: &mut Report) -> i
         method: "MaskedEmail/get".to_owned(),
         arguments: arguments.to_string(),
     };
-    let ids = match node.call(&get(json!({ "properties": ["id"] }))) {
-        // A cluster before format 19 has none.
-        Err(error) if error.is_refusal() => return Ok(None),
-        reply => listed(reply.map_err(io::Error::other)?)?,
-    };
+    let ids = listed(call(node, &get(json!({ "properties": ["id"] })))?)?;
     let mut all = Vec::new();
     for some in ids.chunks(MASKS_IN_CALL_MAX) {
         let wanted = Vec::from_iter(some.iter().map(|mask| &mask["id"]));
@@ -206,12 +183,6 @@ mod tests {
             let is_written = *holding == Holding::Redirect || PARTS.iter().any(|(of, ..)| of == holding);
             assert_eq!(is_written, holding.decisions().export == Export::Mailbox, "{holding:?}");
         }
-    }
-
-    #[test]
-    fn only_a_closed_connection_stands_for_an_earlier_release() {
-        let is_old = |kind: io::ErrorKind| is_unknown_request(&ClientError::Broken(kind.into()));
-        assert!(is_old(io::ErrorKind::UnexpectedEof) && !is_old(io::ErrorKind::WouldBlock));
     }
 
     #[test]

@@ -34,13 +34,10 @@ pub struct Replicated {
 
 impl Replicated {
     /// Begins a run. Afterwards the record has one entry for each message in the account's `folders`, and their tails.
-    ///
-    /// Without a lease there is no record, and only what an earlier release has imported into Snoozed is known.
     pub fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<Replicated, ClientError> {
-        let is_kept = node.is_leased();
         let mut ids = Vec::<Vec<u8>>::new();
         let mut runs = BTreeMap::<Vec<u8>, Vec<Entry>>::new();
-        while is_kept && let Some(chunk) = node.first_folders(ids.last().cloned())? {
+        while let Some(chunk) = node.first_folders(ids.last().cloned())? {
             let run = chunk.id.split_last_chunk::<4>().map(|(run, _)| run.to_vec()).unwrap_or_default();
             let (entries, _) = chunk.entries.as_chunks::<{ size_of::<Entry>() }>();
             runs.entry(run).or_default().extend(entries.iter().filter_map(|entry| parse(entry)));
@@ -53,7 +50,7 @@ impl Replicated {
         let tail_hashes: BTreeSet<Digest> = tails.entries.iter().map(|(_, hash)| *hash).collect();
 
         let mut present = Vec::with_capacity(folders.iter().map(|here| here.messages as usize).sum());
-        for here in folders.iter().filter(|here| here.messages > 0 && (is_kept || here.name == SNOOZED)) {
+        for here in folders.iter().filter(|here| here.messages > 0) {
             let folder = key(here);
             node.messages(here.id, |item, _| {
                 let Some(hash) = digest(&item) else { return };
@@ -66,10 +63,8 @@ impl Replicated {
         tails.prune();
         let entries = trace(recorded, present);
 
-        if is_kept {
-            write(node, &entries)?;
-            write(node, &Vec::from_iter(tails.entries.iter().map(|&(folder, hash)| Entry { folder, hash })))?;
-        }
+        write(node, &entries)?;
+        write(node, &Vec::from_iter(tails.entries.iter().map(|&(folder, hash)| Entry { folder, hash })))?;
         for ids in ids.chunks(OBJECTS_PER_ENTRY_MAX) {
             node.call(&TransferRequest::ForgetFirstFolders { ids: ids.to_vec() })?;
         }

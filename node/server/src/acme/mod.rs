@@ -13,17 +13,15 @@ use crate::limits::acme::CONFIGURE_RETRY_INTERVAL;
 use mail_api::admin::AcmeOptions;
 use mail_operations::acme::Acme;
 
-/// Stores the options of `--acme`, as soon as the cluster has a quorum and is upgraded.
+/// Stores the options of `--acme`, as soon as the cluster has a quorum.
 pub async fn turn_on(acme: Acme, options: AcmeOptions) {
     loop {
-        if acme.is_supported().await.unwrap_or(false) {
-            match acme.turn_on(options.clone(), false).await {
-                Ok(status) => return tracing::info!(directory = status.directory, "ACME is on"),
-                Err(error) if error.is_refusal() => {
-                    return tracing::error!(error = error.text, "the ACME options were rejected");
-                }
-                Err(_) => {}
+        match acme.turn_on(options.clone(), false).await {
+            Ok(status) => return tracing::info!(directory = status.directory, "ACME is on"),
+            Err(error) if error.is_refusal() => {
+                return tracing::error!(error = error.text, "the ACME options were rejected");
             }
+            Err(_) => {}
         }
         tokio::time::sleep(CONFIGURE_RETRY_INTERVAL).await;
     }

@@ -30,7 +30,7 @@ fn items(admin: &NodeAdmin, reports: Vec<(String, Result<DamageReport, CallError
     let items = reports.into_iter().map(|(node, report)| match report {
         Ok(report) => item(node, report, remedy(admin)),
         Err(error) => {
-            let unchecked = vec![format!("the node is unreachable or not upgraded ({error})")];
+            let unchecked = vec![format!("the node is unreachable ({error})")];
             VerifyItem { node, unchecked, ..VerifyItem::default() }
         }
     });

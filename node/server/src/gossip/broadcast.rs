@@ -4,15 +4,13 @@ use crate::context::Services;
 use crate::outbound::queue::sts::Policies;
 use mail_core::peer_messages::Broadcast;
 use mail_logins::auth::logins::News;
+use model::ReadError;
 use model::codec::decode_as;
-use model::{Feature, ReadError};
 use std::sync::Arc;
 
 /// Sends a notice to the other nodes, once: those that are out of reach do without it.
 pub async fn tell(services: &Services, notice: Vec<u8>) {
-    if services.cluster.supports_stale(Feature::Notices) {
-        services.cluster.notify_members(notice.into()).await;
-    }
+    services.cluster.notify_members(notice.into()).await;
 }
 
 /// From now on notices are heard.

@@ -21,7 +21,7 @@ use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange};
-use model::{Command, Feature, GroupId};
+use model::{Command, GroupId};
 use protocols_dav::{Path, Rights, Segment, Service, Store, User, collection, sharing};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -72,9 +72,9 @@ async fn text(response: DavResponse) -> (u16, String) {
 
 impl Site {
     /// Its queue is stopped, so mail stays there. An account may write to three recipients.
-    async fn start(format: Option<u32>) -> Site {
+    async fn start() -> Site {
         let sink = Sink::start(Script::default()).await;
-        let mut world = World::start(Plan { format, ..Plan::relay(sink.address) }).await;
+        let mut world = World::start(Plan::relay(sink.address)).await;
         world.stop_queue().await;
         let proposer = Proposer { cluster: world.cluster.clone(), clock: Arc::new(SystemClock) };
         let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), Pieces::default(), 8);
@@ -114,7 +114,7 @@ impl Site {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_own_home_opens_and_only_with_a_password_for_dav() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let anonymous = site.server.serve(request(None, "OPTIONS", "/dav/", &[], "")).await;
     assert_eq!(anonymous.status, 401);
     assert!(anonymous.header("www-authenticate").unwrap().starts_with("Basic") && anonymous.header("dav").is_some());
@@ -135,16 +135,8 @@ async fn only_the_own_home_opens_and_only_with_a_password_for_dav() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_older_format_is_an_outage_and_no_refusal() {
-    let site = Site::start(Some(Feature::Dav.since() - 1)).await;
-    let response = site.server.serve(request(Some((ANN.0, PASSWORD)), "PROPFIND", "/dav/", &[], "")).await;
-    assert!(response.status == 503 && response.header("retry-after").is_some());
-    site.world.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn large_events_return_unchanged_and_count_towards_the_quota() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let size = large_event("a").len() as u64;
     let value = Some(SettingValue(Quota { bytes: Some(size * 7 / 2), messages: None }.to_string()));
     site.world.change_directory(DirectoryCommand::SetSetting { name: Scope::Default.setting(), value }).await;
@@ -172,7 +164,7 @@ async fn large_events_return_unchanged_and_count_towards_the_quota() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn of_concurrent_changes_each_gets_its_answer_and_one_condition_holds_once() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let (path, bodies) =
         (format!("{CALENDAR}a"), Vec::from_iter((0..40).map(|n| event("a", &format!("SUMMARY:{n}\r\n")))));
     let once = [("content-type", "text/calendar"), ("if-none-match", "*")];
@@ -186,7 +178,7 @@ async fn of_concurrent_changes_each_gets_its_answer_and_one_condition_holds_once
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invitations_are_queued_with_their_event_or_neither_is_stored() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     assert_eq!(site.put("a", &meeting("a", &[BEN.0, "nobody@example.org", "zoe@a.example"])).await.0, 201);
     assert_eq!(Vec::from_iter(site.world.recipients().into_keys()), [BEN.0, "zoe@a.example"]);
 
@@ -200,7 +192,7 @@ async fn invitations_are_queued_with_their_event_or_neither_is_stored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_shared_calendar_is_in_the_guests_home_until_its_right_is_revoked() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     site.put("a", &event("a", "")).await;
     let segment = Segment::Shared { owner: site.ann().id, id: "calendar".into() };
     let path = Path::Resource(Service::Calendars, User::Address(BEN.0.into()), segment.clone(), "a".into()).href();
@@ -218,7 +210,7 @@ async fn a_shared_calendar_is_in_the_guests_home_until_its_right_is_revoked() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invitation_that_a_client_deletes_and_stores_in_a_shared_calendar_returns() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     site.grant(BEN.0, Some(Rights::Write)).await;
     let segment = Segment::Shared { owner: site.ann().id, id: "calendar".into() };
     let shared = Path::Resource(Service::Calendars, User::Address(BEN.0.into()), segment, "a".into()).href();
@@ -236,7 +228,7 @@ async fn an_invitation_that_a_client_deletes_and_stores_in_a_shared_calendar_ret
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_link_needs_no_login_and_reveals_no_account() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     site.put("a", &event("a", "SUMMARY:Open day\r\n")).await;
     let publish = |store: &dyn Store| sharing::publish(store, &collection::own(store, Service::Calendars)?[0]);
     let secret = dav::transact(&site.mailboxes, &site.ann(), publish).await.unwrap();
@@ -254,7 +246,7 @@ async fn a_link_needs_no_login_and_reveals_no_account() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_card_that_webmail_has_stored_is_served_at_once() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let card =
         r#"{"@type":"Card","version":"1.0","uid":"u1","addressBookIds":{"contacts":true},"name":{"full":"Zoe"}}"#;
     let change = ObjectChange { id: b"c1".to_vec(), action: ObjectAction::Create(card.into()) };

@@ -18,7 +18,7 @@ use mail_mailbox::write_queue::Unsupervised;
 use model::directory::DirectoryCommand;
 use model::mailbox::dav::{self, Stored};
 use model::mailbox::journal::Kind;
-use model::{AccountId, Feature, GroupId};
+use model::{AccountId, GroupId};
 use protocols_base::address::Address;
 use protocols_dav::resource::uid_key;
 use protocols_dav::{self as planner, Details, Error, Service, Store, collection};
@@ -38,13 +38,13 @@ fn mailboxes(world: &World) -> Mailboxes {
 }
 
 /// Zoe is one of Ann's contacts.
-async fn start(format: Option<u32>) -> (Node, Sink) {
+async fn start() -> (Node, Sink) {
     let sink = Sink::start(Script::default()).await;
     let with_calendars = |world: &mut World| {
         let calendars = Calendars::new(mailboxes(world), world.directory.clone(), "one".into(), Default::default());
         world.delivery = world.delivery.clone().scheduling_in(calendars);
     };
-    let mut node = Node::start_with(Plan { format, ..Plan::relay(sink.address) }, with_calendars).await;
+    let mut node = Node::start_with(Plan::relay(sink.address), with_calendars).await;
     node.world.stop_queue().await;
     node.world.start_queue().await;
     crate::sieve::set(&node, Kind::CONTACT_CARD, json!({"emails": {"e": {"address": ZOE}}})).await;
@@ -131,7 +131,7 @@ async fn edit(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_users_invitation_reaches_its_attendees_directly_and_through_the_queue() {
-    let (node, _sink) = start(None).await;
+    let (node, _sink) = start().await;
     let (world, cy) = (&node.world, add(&node.world.cluster, CY).await);
     for (address, targets) in [("boss@example.org", vec![BEN.0]), ("all@example.org", vec![BEN.0, CY.0])] {
         let targets = targets.into_iter().map(str::to_owned).collect();
@@ -165,7 +165,7 @@ async fn a_users_invitation_reaches_its_attendees_directly_and_through_the_queue
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reply_shows_in_the_copies_of_its_sender_the_organiser_and_other_attendees() {
-    let (node, sink) = start(None).await;
+    let (node, sink) = start().await;
     let (world, cy) = (&node.world, add(&node.world.cluster, CY).await);
     world.directory.forget_answers();
     let bytes = calendar("", "a", ANN.0, &[BEN.0, CY.0], "NEEDS-ACTION");
@@ -189,7 +189,7 @@ async fn a_reply_shows_in_the_copies_of_its_sender_the_organiser_and_other_atten
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_a_known_author_with_a_proof_adds_an_event() {
-    let (node, _sink) = start(None).await;
+    let (node, _sink) = start().await;
     let (world, google) = (&node.world, "Sender: calendar-notification@google.com\r\n");
     let twice = SIGNED.replace("one; ", "one; dkim=pass header.d=google.com; ") + google;
     let forward = format!("{SIGNED}From: {ZOE}\r\nContent-Type: message/rfc822\r\n\r\n");
@@ -217,7 +217,7 @@ async fn only_a_known_author_with_a_proof_adds_an_event() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn junk_and_mail_that_a_script_throws_away_add_nothing() {
-    let (node, _sink) = start(None).await;
+    let (node, _sink) = start().await;
     let world = &node.world;
     for (uid, script, folder, is_added) in [
         ("verdict", "keep;", Some(JUNK), false),
@@ -236,7 +236,7 @@ async fn junk_and_mail_that_a_script_throws_away_add_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_delivery_does_not_bring_a_deleted_event_back() {
-    let (node, _sink) = start(None).await;
+    let (node, _sink) = start().await;
     let world = &node.world;
     let arrival = arrival(world, &(SIGNED.to_owned() + &invitation("a", ZOE, &[ANN.0])));
     deliver_to_ann(world, &arrival, None).await;
@@ -249,13 +249,11 @@ async fn a_repeated_delivery_does_not_bring_a_deleted_event_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn broken_data_and_an_older_format_cost_no_mail() {
-    let whole = invitation("a", ANN.0, &[BEN.0]);
-    for (format, message) in [(None, whole.replace("END:VEVENT", "END")), (Some(Feature::Dav.since() - 1), whole)] {
-        let (node, _sink) = start(format).await;
-        send(&node, Some(ANN.0), &[BEN.0], &message).await;
-        assert!(stored(&node.world, node.world.accounts[1], "a").is_none());
-        assert_eq!(node.world.inbox(1).len(), 1);
-        node.stop().await;
-    }
+async fn broken_data_costs_no_mail() {
+    let message = invitation("a", ANN.0, &[BEN.0]).replace("END:VEVENT", "END");
+    let (node, _sink) = start().await;
+    send(&node, Some(ANN.0), &[BEN.0], &message).await;
+    assert!(stored(&node.world, node.world.accounts[1], "a").is_none());
+    assert_eq!(node.world.inbox(1).len(), 1);
+    node.stop().await;
 }

@@ -10,7 +10,6 @@ use mail_flow::outbox::Outbox;
 use mail_logins::sending_rate::SendingRate;
 use mail_mailbox::Mailboxes;
 use mail_mailbox::write_queue::Unsupervised;
-use model::Feature;
 use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
@@ -45,9 +44,9 @@ fn column<'a>(events: &'a [Value], name: &str) -> Vec<&'a str> {
 
 impl Site {
     /// Its queue is stopped, so mail stays there. An account may write to three recipients.
-    async fn start(format: Option<u32>) -> Site {
+    async fn start() -> Site {
         let sink = Sink::start(Script::default()).await;
-        let mut world = World::start(Plan { format, ..Plan::relay(sink.address) }).await;
+        let mut world = World::start(Plan::relay(sink.address)).await;
         world.stop_queue().await;
         let proposer = Proposer { cluster: world.cluster.clone(), clock: Arc::new(SystemClock) };
         let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), Pieces::default(), 8);
@@ -131,7 +130,7 @@ impl Site {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_series_is_created_once_split_in_one_step_and_moved() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let (ann, mut series) = (&site.ann, event("Run"));
     series["recurrenceRules"] = json!([{ "frequency": "weekly", "count": 4 }]);
     let id = site.create(series.clone()).await;
@@ -162,7 +161,7 @@ async fn a_series_is_created_once_split_in_one_step_and_moved() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_guest_has_the_rights_and_the_view_of_caldav_and_no_mail() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let (ann, ben, mut private) = (&site.ann, &site.ben, event("Dentist"));
     private["privacy"] = json!("private");
     let (private, open) = (site.create(private).await, site.create(event("Open day")).await);
@@ -205,7 +204,7 @@ async fn a_guest_has_the_rights_and_the_view_of_caldav_and_no_mail() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invitations_are_sent_on_request_and_within_the_hourly_limit() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let meeting = |title: &str, names: [&str; 2]| {
         let attendee = |name: &str| json!({ "email": format!("{name}@a.example"), "roles": { "attendee": true } });
         let mut meeting = event(title);
@@ -223,7 +222,7 @@ async fn invitations_are_sent_on_request_and_within_the_hourly_limit() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_answer_is_sent_once_from_the_invited_address_and_a_forgery_changes_nothing() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let catch_all = DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some(ANN.0.into()) };
     site.world.change_directory(catch_all).await;
     let (ann, zoe, shop) = (&site.ann, "zoe@a.example", "shop@example.org");
@@ -248,7 +247,7 @@ async fn an_answer_is_sent_once_from_the_invited_address_and_a_forgery_changes_n
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_title_does_not_matter_and_a_new_time_is_taken_only_on_request() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let (ann, zoe, to) = (&site.ann, "zoe@a.example", (ANN.0, ANN.0));
     for title in ["Lunch", "Brunch"] {
         let accept = site.invitation(zoe, to, (title, 4), "accepted").await;
@@ -267,26 +266,24 @@ async fn a_title_does_not_matter_and_a_new_time_is_taken_only_on_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_makes_the_sender_trusted_from_format_20_and_an_update_is_applied_without_mail() {
-    for (format, is_trusted) in [(None, true), (Some(Feature::InvitationSenders.since() - 1), false)] {
-        let site = Site::start(format).await;
-        let (ann, zoe, to) = (&site.ann, "zoe@a.example", (ANN.0, ANN.0));
-        site.call(ann, "CalendarEvent/answer", site.invitation(zoe, to, ("Lunch", 4), "accepted").await).await;
+async fn an_answer_makes_the_sender_trusted_and_an_update_is_applied_without_mail() {
+    let site = Site::start().await;
+    let (ann, zoe, to) = (&site.ann, "zoe@a.example", (ANN.0, ANN.0));
+    site.call(ann, "CalendarEvent/answer", site.invitation(zoe, to, ("Lunch", 4), "accepted").await).await;
 
-        let moved = json!({ "emailId": site.invitation(zoe, to, ("Lunch", 5), "").await["emailId"] });
-        let id = site.month(ann, None).await[0]["id"].clone();
-        let expected = json!({ "standing": "differs", "step": "update", "eventId": id, "isSenderTrusted": is_trusted });
-        assert_eq!(site.call(ann, "CalendarEvent/inspect", moved.clone()).await, expected);
-        assert_eq!(site.call(ann, "CalendarEvent/apply", moved).await, json!({}));
-        assert_eq!(column(&site.month(ann, None).await, "utcStart"), ["2090-01-05T10:00:00Z"]);
-        assert_eq!(site.world.queued(), 1);
-        site.world.stop().await;
-    }
+    let moved = json!({ "emailId": site.invitation(zoe, to, ("Lunch", 5), "").await["emailId"] });
+    let id = site.month(ann, None).await[0]["id"].clone();
+    let expected = json!({ "standing": "differs", "step": "update", "eventId": id, "isSenderTrusted": true });
+    assert_eq!(site.call(ann, "CalendarEvent/inspect", moved.clone()).await, expected);
+    assert_eq!(site.call(ann, "CalendarEvent/apply", moved).await, json!({}));
+    assert_eq!(column(&site.month(ann, None).await, "utcStart"), ["2090-01-05T10:00:00Z"]);
+    assert_eq!(site.world.queued(), 1);
+    site.world.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_query_names_the_series_that_it_has_not_expanded() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let mut dense = event("Tick");
     dense["recurrenceRules"] = json!([{ "frequency": "minutely", "count": 2001 }]);
     let id = site.create(dense).await;
@@ -299,7 +296,7 @@ async fn a_query_names_the_series_that_it_has_not_expanded() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invitation_through_a_mask_is_answered_only_from_it() {
-    let mut site = Site::start(None).await;
+    let mut site = Site::start().await;
     let made = site.call(&site.ann, "MaskedEmail/set", json!({ "create": { "new": {} } })).await;
     let mask = made["created"]["new"]["email"].as_str().unwrap_or_else(|| panic!("{made}"));
     let mut accept = site.invitation("zoe@a.example", (mask, ANN.0), ("Lunch", 4), "accepted").await;
@@ -322,7 +319,7 @@ async fn an_invitation_through_a_mask_is_answered_only_from_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copy_of_an_invitation_to_somebody_elses_mask_is_not_answered() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let site = Site { ann: site.ben, ben: site.ann, ..site };
     let made = site.call(&site.ann, "MaskedEmail/set", json!({ "create": { "new": {} } })).await;
     let mask = made["created"]["new"]["email"].as_str().unwrap_or_else(|| panic!("{made}"));
@@ -335,17 +332,8 @@ async fn a_copy_of_an_invitation_to_somebody_elses_mask_is_not_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_older_format_knows_no_calendar_method() {
-    let site = Site::start(Some(Feature::Dav.since() - 1)).await;
-    for method in ["Calendar/get", "CalendarEvent/set", "CalendarEvent/answer"] {
-        assert_eq!(site.call(&site.ann, method, json!({})).await["type"], "unknownMethod");
-    }
-    site.world.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_full_account_can_delete_an_occurrence_and_end_a_series() {
-    let site = Site::start(None).await;
+    let site = Site::start().await;
     let (ann, mut series) = (&site.ann, event("Run"));
     series["recurrenceRules"] = json!([{ "frequency": "weekly" }]);
     site.create(series).await;
@@ -370,7 +358,7 @@ async fn invitations_pass_the_content_filters() {
         _ => go_on(),
     })
     .await;
-    let mut site = Site::start(None).await;
+    let mut site = Site::start().await;
     site.outbox.filters = Some(Arc::new(Submissions {
         addresses: vec![Arc::new(address.to_string().parse().unwrap())].into(),
         hostname: "node.example.org".into(),

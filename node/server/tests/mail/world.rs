@@ -87,8 +87,6 @@ impl Drop for World {
 /// What a world is made of.
 #[derive(Clone)]
 pub struct Plan {
-    /// The active format, if it is not the latest.
-    pub format: Option<u32>,
     pub dns: Option<SocketAddr>,
     pub relay: Option<SocketAddr>,
     /// The relay's host name, which the resolver must know.
@@ -137,7 +135,6 @@ pub fn quick() -> Retry {
 impl Plan {
     pub fn relay(address: SocketAddr) -> Plan {
         Plan {
-            format: None,
             dns: None,
             relay: Some(address),
             relay_name: None,
@@ -218,7 +215,6 @@ impl World {
         });
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let options = StartOptions { clock: clock.clone(), ..StartOptions::alone(store.unwrap(), "one") };
-        let options = StartOptions { format: plan.format.unwrap_or(options.format), ..options };
         let cluster = Cluster::start(options).await.unwrap();
         let accounts = vec![add(&cluster, ANN).await, add(&cluster, BEN).await];
         let directory = Directory::new(Rows(cluster.clone())).routed_by(Arc::new(plan.routing()));

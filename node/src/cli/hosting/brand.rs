@@ -38,7 +38,7 @@ pub struct BrandArguments {
     #[arg(long)]
     name: Option<String>,
     /// Colour of buttons and links, such as 0a7d55; it is darkened or lightened until it is readable
-    #[arg(long, alias = "colour")]
+    #[arg(long)]
     color: Option<String>,
     /// PNG, JPEG or WebP image
     #[arg(long, value_name = "FILE")]

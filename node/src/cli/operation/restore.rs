@@ -85,8 +85,6 @@ fn contents(report: &RestoreReport) -> String {
         (kinds.address_books, "address book", "address books"),
         (kinds.filters, "filter", "filters"),
         (kinds.settings, "setting", "settings"),
-        // A node of an earlier release gives only their sum.
-        (report.objects.saturating_sub(kinds.total()), "other item", "other items"),
     ]));
     parts.join(", ")
 }

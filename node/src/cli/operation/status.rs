@@ -6,7 +6,6 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::{json, print};
 use mail_api::admin::{BackupStatus, JobItem};
 pub(in crate::cli) use mail_core::units::count;
-use model::Feature;
 use node_server::admin::StatusReport;
 use node_server::terminal::printable::printable;
 use node_server::terminal::table;
@@ -76,10 +75,7 @@ fn write_mail(text: &mut String, report: &StatusReport) {
     let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
     let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
     let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
-    let needs_upgrade =
-        !report.spam_filter && report.nodes.iter().any(|node| node.format < Feature::SpamFilter.since());
-    let filter = if needs_upgrade { "off; it needs all nodes upgraded" } else { spam_filter(report.spam_filter) };
-    let _ = writeln!(text, "spam      filter {filter}");
+    let _ = writeln!(text, "spam      filter {}", spam_filter(report.spam_filter));
 }
 
 fn backup(BackupStatus { target, paused, age_seconds, .. }: &BackupStatus) -> String {
@@ -132,14 +128,6 @@ mod tests {
         let nodes = vec![NodeItem::default(), witness];
         let text = text(&StatusReport { nodes, available: true, ..StatusReport::default() });
         assert!(text.contains(", a witness\n") && text.contains("ROLE") && !text.contains("accepting"), "{text}");
-    }
-
-    #[test]
-    fn the_spam_filter_is_offered_once_all_nodes_have_it() {
-        for (formats, is_offered) in [([17, 16], false), ([17, 17], true)] {
-            let nodes = formats.map(|format| NodeItem { format, ..NodeItem::default() }).to_vec();
-            assert_eq!(text(&StatusReport { nodes, ..StatusReport::default() }).contains("switch it on"), is_offered);
-        }
     }
 
     #[test]

@@ -56,12 +56,7 @@ pub fn run(client: &mut Client, arguments: RemovalArguments) -> Result<Exit, Fai
         consent::ask(consent, &question(&address, plan.as_ref()))?;
     }
 
-    // A node of an earlier release has only the plain command.
-    let is_plain = !cancel_meetings && !keep_references && !dry_run;
-    let removed = match is_plain {
-        true => client.call(command::AccountRemove { address: address.clone() })?,
-        false => client.call(request)?,
-    };
+    let removed = client.call(request)?;
     if how.json {
         return listing::json(&removed);
     }

@@ -97,7 +97,7 @@ pub fn run(
     report.warn_of_weak_passwords(file, &fresh)?;
     report.warn_of_privileges(file, &fresh)?;
     let addresses = Vec::from_iter(fresh.iter().flat_map(|entry| entry.item.addresses()));
-    report.warnings = migration::inherited(data, &addresses)?;
+    report.warnings = migration::inherited(&mut client, &addresses)?;
     for warning in &report.warnings {
         writeln!(io::stderr(), "{}", printable(&format!("{}: warning: {warning}", file.display())))?;
     }

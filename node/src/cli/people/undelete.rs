@@ -185,8 +185,6 @@ impl Undelete<'_> {
     fn foresee(&mut self, removed: u64) -> Result<Effects, Failure> {
         let effects = match self.rehearse(removed) {
             Ok(report) => report.effects,
-            // A node of an earlier release lacks the command.
-            Err(ClientError::Broken(_)) => return Ok(Effects::default()),
             // It reads all retained items in one request, which may take too long. The restore goes page by page.
             Err(ClientError::Silent { .. }) => {
                 address::warn("the effects were not found in time, and are not listed");
@@ -267,7 +265,9 @@ impl Undelete<'_> {
                 fields.extend(json!(effects).as_object().cloned().unwrap_or_default());
                 listing::json(&serde_json::Value::Object(fields))?;
             } else {
-                let parts = [vec![status::count(count, one, many)], resource_counts(resources, events)].concat();
+                let events = events.unwrap_or(0);
+                let others = counts(&[(events, "event", "events"), (resources - events, "contact", "contacts")]);
+                let parts = [vec![status::count(count, one, many)], others].concat();
                 listing::print(&format!("{verb} {}\n", parts.join(", ")))?;
                 if let Some(effects) = effects {
                     listing::print(&effects::text(&effects, false))?;
@@ -299,7 +299,7 @@ impl Undelete<'_> {
             self.total.count += page.count;
             self.total.skipped += page.skipped;
             self.total.resources += page.resources;
-            self.total.events = page.events.map(|events| events + self.total.events.unwrap_or(0));
+            *self.total.events.get_or_insert(0) += page.events.unwrap_or(0);
             for note in page.notes {
                 if !self.total.notes.contains(&note) {
                     self.total.notes.push(note);
@@ -326,14 +326,6 @@ impl Undelete<'_> {
         let UndeleteArguments { kind, folder, since, id, .. } = self.arguments;
         let ids = (!id.is_empty()).then(|| id.clone());
         Selection { kind: *kind, folder: folder.clone(), since: *since, ids, cursor }
-    }
-}
-
-/// A node of an earlier release does not say how many of the `resources` are events.
-fn resource_counts(resources: u64, events: Option<u64>) -> Vec<String> {
-    match events {
-        Some(events) => counts(&[(events, "event", "events"), (resources - events, "contact", "contacts")]),
-        None => counts(&[(resources, "event or contact", "events and contacts")]),
     }
 }
 

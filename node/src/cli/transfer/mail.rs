@@ -49,7 +49,7 @@ Examples:
 pub const EXPORT_HELP: &str = "\
 A Maildir export keeps flags, keywords, dates, UIDs and subscriptions.
 Scripts, contacts, identities, calendars and masked addresses are written to mailnode-personal/.
-A directory takes the mail of one account only.
+A directory takes the mail of one account only: use a new one, or that of its last export.
 Running a Maildir export again adds new mail and updates flags, but removes nothing: deleted mail
 stays, and moved mail is there twice. Existing mbox files are not updated.
 For an exact copy, use an empty directory.
@@ -210,6 +210,7 @@ pub struct ExportArguments {
     /// Output format
     #[arg(long, default_value = "maildir")]
     pub format: ExportFormat,
+    // Nothing is asked, but scripts pass `--yes`.
     /// Confirmation
     #[command(flatten)]
     pub consent: Consent,
@@ -250,7 +251,7 @@ pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {
 /// Copies a mailbox of the node of `data` into files.
 pub fn export(data: &Path, arguments: ExportArguments) -> Result<Exit, Failure> {
     let account = crate::cli::run::call(data, command::AccountShow { address: arguments.address })?;
-    let _lock = super::export_directory::claim(data, &arguments.directory, &account, arguments.consent)?;
+    let _lock = super::export_directory::claim(data, &arguments.directory, &account)?;
     let node = TransferClient::open(data, &account.item.address)?;
     let (report, done) = migration::export(node, &arguments.directory, arguments.format);
     let exit = show(&report, done, arguments.listing);

@@ -13,7 +13,6 @@ use super::ids::BlobId;
 use super::store::Store;
 use crate::limits::jmap::BLOB_READ_BYTES_MAX;
 use model::mailbox::sharing::Rights;
-use model::mailbox::upload::Quota;
 use protocols_base::mime::TransferEncoding;
 use protocols_base::store::StoreError;
 use serde_json::{Map, Value};
@@ -93,15 +92,8 @@ fn check_size(store: &dyn Store, size: u64) -> Result<(), SetError> {
     Ok(())
 }
 
-/// Why an upload is refused in a cluster that cannot evict older ones yet.
-pub fn upload_quota_text() -> String {
-    let Quota { count, bytes } = Quota::BEFORE_FORMAT_18;
-    format!("until all nodes are upgraded, an account is limited to {count} uploads and {bytes} octets a day")
-}
-
 fn not_stored(error: StoreError) -> SetError {
     match error {
-        StoreError::Limit => SetError::new("overQuota", upload_quota_text()),
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
         _ => SetError::new("serverUnavailable", "the blob cannot be stored now, try again later"),
     }

@@ -29,7 +29,7 @@ pub fn create(access: &Access<'_>, given: &Members) -> Planned {
     let instructions = properties.map(|(name, value)| instruction(access, name, value));
     let body = Element::new(Name::caldav("mkcalendar")).with_all(instructions.collect::<Result<Vec<_>, _>>()?);
     if let Some(value) = given.get(SUBSCRIPTION).filter(|value| !value.is_null()) {
-        let (plan, id) = subscription::create(access.store, feed_url(access, value)?, &body)?;
+        let (plan, id) = subscription::create(access.store, feed_url(value)?, &body)?;
         return Ok((plan, Some(json!({ "id": id, "isDefault": false }))));
     }
     let (user, segment) = (User::Id(access.store.account()), Segment::Own(hex::encode(&access.store.random())));
@@ -61,7 +61,7 @@ pub fn update(access: &Access<'_>, id: &str, patch: &Members) -> Planned {
             let text = "only a new calendar can be a subscription, which it stays and only its owner can change";
             return Err(SetError::invalid_properties([SUBSCRIPTION], text));
         }
-        Some(value) => subscription::change(access.store, &calendar, feed_url(access, value)?, &update)?,
+        Some(value) => subscription::change(access.store, &calendar, feed_url(value)?, &update)?,
         None => set_properties(access.store, access.context, &access.path_of(&calendar), &update)?,
     };
     let grants = share::edits(access, &calendar, patch)?;
@@ -96,11 +96,8 @@ fn find(access: &Access<'_>, id: &str) -> Result<Collection, SetError> {
     found.ok_or_else(|| SetError::new("notFound", "no such calendar"))
 }
 
-fn feed_url(access: &Access<'_>, subscription: &Value) -> Result<FeedUrl, SetError> {
+fn feed_url(subscription: &Value) -> Result<FeedUrl, SetError> {
     let invalid = |text: String| SetError::invalid_properties([SUBSCRIPTION], text);
-    if !access.store.has_subscriptions() {
-        return Err(invalid("subscriptions start when all nodes are upgraded".to_owned()));
-    }
     let url = subscription.get("url").and_then(Value::as_str).unwrap_or_default();
     FeedUrl::parse(url).map_err(|error| invalid(error.to_string()))
 }

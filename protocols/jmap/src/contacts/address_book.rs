@@ -43,10 +43,6 @@ impl ObjectType for AddressBook {
         (ADDRESS_BOOK, named(DEFAULT_NAME))
     }
 
-    fn may_create(store: &dyn Store) -> bool {
-        store.has_dav()
-    }
-
     fn new_id(store: &dyn Store) -> String {
         let mut bytes = [store.random(), store.random()].concat();
         bytes.truncate(ID_BYTES);
@@ -93,7 +89,7 @@ fn with_cards(store: &dyn Store) -> Result<BTreeSet<String>, ReadError> {
     let (rows, account) = (store.rows(), store.account());
     let with_vcards = dav::collections(rows, account, Kind::VCARD)?.into_iter().filter(|(_, it)| it.count > 0);
     let mut books = BTreeSet::from_iter(with_vcards.map(|(id, _)| id));
-    if store.has_dav() && mirror::is_due(rows, account)? {
+    if mirror::is_due(rows, account)? {
         books.extend(by_book(rows, account)?.into_keys());
     }
     books.remove(ADDRESS_BOOK);
@@ -186,7 +182,7 @@ fn then_set(store: &dyn Store, mut arguments: SetArguments, tries: u32) -> Resul
 fn next_round(store: &dyn Store, arguments: &SetArguments) -> Result<Option<Round>, MethodError> {
     let (rows, account) = (store.rows(), store.account());
     let books = Vec::from_iter(arguments.destroy.iter().flatten().filter(|book| *book != ADDRESS_BOOK));
-    if books.is_empty() || !store.has_dav() {
+    if books.is_empty() {
         return Ok(None);
     }
     let removes_contents = arguments.more.get("onDestroyRemoveContents") == Some(&Value::Bool(true));

@@ -33,7 +33,7 @@ pub fn set(
     tries: u32,
 ) -> Result<Option<Step>, MethodError> {
     let Some(Value::Object(texts)) = arguments.more.get(ARGUMENT) else { return Ok(None) };
-    if arguments.update.is_some() || arguments.destroy.is_some() || !store.has_dav() {
+    if arguments.update.is_some() || arguments.destroy.is_some() {
         return Ok(None);
     }
     let mut answer = SetAnswer { account_id: arguments.account_id.clone(), old_state: state, ..SetAnswer::default() };

@@ -45,7 +45,7 @@ fn shown(defaults: &Defaults, FolderView { id, row }: &FolderView, days: Option<
         "days": days,
         "defaultSeconds": defaults.seconds(row, None),
         "seconds": defaults.seconds(row, days),
-        "maySet": defaults.is_supported && retention::may_expire(row.special_use),
+        "maySet": retention::may_expire(row.special_use),
     })
 }
 
@@ -149,8 +149,6 @@ fn patched(
     };
     if days.is_none() || days == old {
         Ok(days)
-    } else if !defaults.is_supported {
-        Err(SetError::new("forbidden", "not available until all nodes are upgraded"))
     } else if !retention::may_expire(folder.row.special_use) {
         Err(SetError::new("forbidden", "mail never expires in a mailbox with this role"))
     } else {

@@ -200,9 +200,6 @@ fn refused(error: StoreError) -> Result<SetError, MethodError> {
             SetError::new("overQuota", text)
         }
         StoreError::NameTooLong => SetError::invalid_properties(["name"], BadName::TooLong.to_string()),
-        StoreError::UseAttribute => {
-            SetError::new("forbidden", "this role or sortOrder cannot be set until all nodes are upgraded")
-        }
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
         StoreError::Unavailable | StoreError::NoQuorum | StoreError::Unknown | StoreError::Internal => {
             let text = "the outcome is unknown: check the mailboxes before retrying";

@@ -64,8 +64,6 @@ pub enum Refusal {
     Diverted,
     /// Its domain is no longer the account's to use.
     NotServed,
-    /// Not all nodes know masks yet.
-    Upgrading,
     /// The change may or may not have been made.
     Unavailable,
 }

@@ -162,7 +162,6 @@ fn error(refusal: Refusal) -> SetError {
             ("forbidden", "this account's mail goes elsewhere, and that of masked addresses would not".to_owned())
         }
         Refusal::NotServed => ("forbidden", "this account can no longer use the domain of this address".to_owned()),
-        Refusal::Upgrading => ("forbidden", "masked addresses need all nodes to be upgraded".to_owned()),
         Refusal::Unavailable => ("serverUnavailable", "the outcome is unknown: check before retrying".to_owned()),
     };
     SetError::new(kind, text)

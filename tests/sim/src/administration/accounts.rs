@@ -28,7 +28,6 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, number:
     let mut random = world.random.lock().fork();
     let (address, alias) = (format!("u{number}@{DOMAIN}"), format!("alias{number}@{DOMAIN}"));
     sleep(Duration::from_millis(random.below(length.as_millis() as u64))).await;
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(&world, command::AccountCheck { accounts: Vec::new() }).await.result.is_err() {
         pause(&mut random).await;
     }

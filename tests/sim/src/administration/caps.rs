@@ -16,7 +16,6 @@ const ACCOUNTS_MAX: u64 = 2;
 pub async fn run(world: Arc<World>) {
     let mut random = world.random.lock().fork();
     let cap = command::DomainCap { domain: CAPPED.to_owned(), accounts: Some(ACCOUNTS_MAX), bytes: None };
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(&world, cap.clone()).await.result.is_err() {
         pause(&mut random).await;
     }

@@ -19,7 +19,6 @@ const UNDELETE_PERCENT: u64 = 30;
 pub async fn run(world: Arc<World>) {
     let mut random = world.random.lock().fork();
     let [address, team, sole] = ["leaver", "team", "sole"].map(|name| format!("{name}@{DOMAIN}"));
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(&world, command::AccountCheck { accounts: Vec::new() }).await.result.is_err() {
         pause(&mut random).await;
     }

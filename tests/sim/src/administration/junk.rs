@@ -21,7 +21,6 @@ const EXPIRING: &str = "Expiring";
 pub async fn run(world: Arc<World>, length: Duration) {
     let (world, end) = (&*world, Instant::now() + length);
     let mut random = world.random.lock().fork();
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(world, import(address())).await.result.is_err() {
         pause(&mut random).await;
     }

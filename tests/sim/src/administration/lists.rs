@@ -39,7 +39,6 @@ struct Expected {
 pub async fn run(world: Arc<World>, number: u64) {
     let mut random = world.random.lock().fork();
     let restrict = command::AliasSenders { address: list(), senders: vec!["members".into()] };
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(&world, restrict.clone()).await.result.is_err() {
         pause(&mut random).await;
     }

@@ -44,7 +44,6 @@ pub async fn run(world: Arc<World>, fake: FakeSource, length: Duration) {
     let (world, end) = (&*world, Instant::now() + length);
     let mut random = world.random.lock().fork();
     let add = command::AuthAdd(SourceChange { source: source(), probe: false });
-    // Refused until a cluster that is being upgraded has raised its format.
     while execute(world, command::AuthShow(NAME.to_owned())).await.result.is_err() {
         execute(world, add.clone()).await;
         pause(&mut random).await;

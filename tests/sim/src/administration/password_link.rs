@@ -8,15 +8,12 @@ use mail_core::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail_core::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::directory::password_link::PasswordLink;
-use model::{Command, Feature, GroupId, Reply};
+use model::{Command, GroupId, Reply};
 
 /// Leaves the account's password as it is.
 pub async fn race(world: &World, address: &str) {
     let name = address.to_owned();
-    let found = on(world, world.any_machine(), |node| async move {
-        let is_supported = node.mailboxes.proposer().cluster.supports_stale(Feature::PasswordLinks);
-        node.directory.account(&name).ok().flatten().filter(|_| is_supported)
-    });
+    let found = on(world, world.any_machine(), |node| async move { node.directory.account(&name).ok().flatten() });
     let Some((account, row)) = found.await.flatten() else { return };
     let link = PasswordLink { hash: [1; 32], expires_at: u64::MAX };
     if propose(world, DirectoryCommand::SetPasswordLink { account, link: Some(link) }).await != Some(Reply::Done) {

@@ -21,7 +21,6 @@ pub async fn run(world: Arc<World>, length: Duration) {
     let (world, end) = (&*world, Instant::now() + length);
     let mut random = world.random.lock().fork();
     let first: Vec<Sample> = (0..MESSAGES).map(|number| sample(None, number, number % 2 == 0)).collect();
-    // Fails until a cluster that is being upgraded has raised its format.
     while !learn(world, first.clone()).await {
         pause(&mut random).await;
     }

@@ -6,13 +6,12 @@ use crate::world::handover::{EARLY, LISTS, LOCAL_LISTS};
 use cluster::Cluster;
 use model::queue::row::Progress;
 use model::queue::{NewQueued, QueueCommand};
-use model::{Command, Feature, GroupId, Reply};
+use model::{Command, GroupId, Reply};
 
 /// Queues one, if the cluster's format has waiting copies.
 pub async fn send(client: &mut Client, shard: GroupId, has_mailboxes: bool) {
     let world = client.world().clone();
-    let is_ready = |cluster: Cluster| cluster.supports_stale(Feature::SickNodes);
-    if !world.cluster(world.any_machine()).is_some_and(is_ready) {
+    if world.cluster(world.any_machine()).is_none() {
         return;
     }
     // The last byte of an id numbers the rows of one message.

@@ -2,12 +2,11 @@
 //! with a set that the client keeps. A removed account leaves no grants.
 
 use crate::client::Client;
-use crate::world::LOOK;
 use cluster::runtime::{blocking, sleep, timeout};
 use model::directory::import::NewAccount;
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, send_as};
-use model::{AccountId, Command, Feature, GroupId, Imported, Refusal, Reply};
+use model::{AccountId, Command, GroupId, Imported, Refusal, Reply};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -16,13 +15,8 @@ const GRANTS: [&str; 4] = ["a@send-as.example", "b@example.net", "@send-as.examp
 /// A paused machine does not answer.
 const READ_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Changes grants for so many steps, once the cluster's format has them.
+/// Changes grants for so many steps.
 pub async fn run(mut client: Client, steps: u64) {
-    let world = client.world().clone();
-    let supports = || world.ask(world.any_machine(), |cluster| async move { cluster.supports_stale(Feature::SendAs) });
-    while !matches!(timeout(READ_TIMEOUT, supports()).await, Ok(Some(true))) {
-        sleep(4 * LOOK).await;
-    }
     propose(&mut client, DirectoryCommand::AddDomain { name: "send-as.example".into() }).await;
     let Some((mut account, mut expected)) = import(&mut client).await else { return };
     for _ in 0..steps {

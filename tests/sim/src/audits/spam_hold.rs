@@ -9,7 +9,7 @@ use crate::world::application::accounts;
 use crate::world::{SHARDS, World};
 use cluster::runtime::sleep;
 use mail_junk::spam::outgoing::HeldMail;
-use model::{AccountId, Feature, GroupId};
+use model::{AccountId, GroupId};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -99,11 +99,10 @@ async fn release_account(world: &World, account: AccountId) {
     }
 }
 
-/// `None` also while the cluster's format is too old.
 async fn spammer(world: &World) -> Option<AccountId> {
     let found = on(world, world.any_machine(), |node| async move {
         let (account, _) = node.directory.account(&address()).ok()??;
-        node.mailboxes.proposer().cluster.supports_stale(Feature::SpamFilter).then_some(account)
+        Some(account)
     });
     found.await?
 }

@@ -9,7 +9,7 @@ use mail_api::undelete::{DeletedPage, Selection};
 use mail_core::accounts::Account;
 use mail_flow::undelete::DeletedMail;
 use model::mailbox::{MailboxCommand, StoreMode};
-use model::{AccountId, Feature, Flags, FolderId, Reply};
+use model::{AccountId, Flags, FolderId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -99,9 +99,7 @@ async fn until_done<T: Send + 'static, F: Future<Output = Option<T>> + Send + 's
         let proposer = world.life(machine).and_then(|life| Some(life.mailboxes.lock().as_ref()?.proposer().clone()));
         if let Some(proposer) = proposer {
             let attempt = attempt(DeletedMail::of(proposer, &owner()));
-            let asked = world.ask(machine, move |cluster| async move {
-                if cluster.supports_stale(Feature::Undelete) { attempt.await } else { None }
-            });
+            let asked = world.ask(machine, move |_| attempt);
             if let Ok(Some(Some(done))) = timeout(TIMEOUT, asked).await {
                 return done;
             }

@@ -15,7 +15,6 @@ use dav::Dav;
 use imap::{Sets, ToldFlags, ToldMarks, Vanishing};
 use jmap::{Emails, Submissions};
 use messages::{Filed, Letters, Marks};
-use model::mailbox::Rules;
 use model::{AccountId, BodyHash, GroupId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,8 +53,6 @@ pub struct Book {
     pub vanishing: Vanishing,
     /// The state of each group at each index at which somebody looked: its hash, and who had it.
     pub states: BTreeMap<(GroupId, u64), (u64, u8)>,
-    /// The latest rules that a node has picked for a command.
-    pub rules: Option<Rules>,
     /// Delegated work that is not repeatable and has begun.
     pub begun_once: BTreeSet<u64>,
     /// Operations that were answered.

@@ -22,7 +22,6 @@ pub mod outside;
 pub mod replicas;
 pub(crate) mod reports;
 pub mod resync;
-pub(crate) mod rules;
 pub(crate) mod settings;
 pub mod snoozes;
 pub(crate) mod spam_model;

@@ -26,7 +26,7 @@ use model::limits::OBJECT_BYTES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{AccountId, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{AccountId, Command, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols_base::address::Address;
 use protocols_smtp::{Mail, Reply};
 use std::sync::Arc;
@@ -111,15 +111,6 @@ async fn send_copies(world: &Arc<World>, random: &mut Random, number: u64) {
 /// Delivers three messages at once that others have redirected from one origin. The script redirects them again.
 async fn send_redirected(world: &Arc<World>, random: &mut Random, number: u64) {
     let machines = [(); 3].map(|()| world.any_machine());
-    // During an upgrade, and for longer than a run lasts, only copies that come one after the other share a redirect.
-    let is_founded_on_19 = |machine: Machine| {
-        let mailboxes = world.life(machine).and_then(|life| life.mailboxes.lock().clone());
-        let rows = mailboxes.and_then(|mailboxes| mailboxes.proposer().cluster.read_stale(GroupId::DIRECTORY).ok());
-        rows.is_some_and(|rows| matches!(model::directory::recovery::format_19_since(&rows), Ok(Some(0))))
-    };
-    if !machines.into_iter().any(is_founded_on_19) {
-        return;
-    }
     let (origin, to) = (message_id(random).to_hex(), format!("r{number}@{REDIRECT_DOMAIN}"));
     let bytes = format!("X-Sieve-Redirect-Origin: {origin}\r\nSubject: to {to}\r\n\r\ntext\r\n").into_bytes();
     let copies = machines.map(|machine| {
@@ -172,11 +163,6 @@ async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
 
 /// Whether both are stored. Again changes nothing.
 async fn set_up(mailboxes: Mailboxes, is_large: bool) -> bool {
-    // Before, no script runs.
-    if !mailboxes.proposer().cluster.supports_stale(Feature::Filing) {
-        return false;
-    }
-    // A large script is refused until all nodes have format 18.
     let text = " ".repeat(if is_large { OBJECT_BYTES_MAX } else { 0 }) + SCRIPT;
     let script = StoredScript { name: "sort".into(), is_active: true, text };
     let create = ObjectAction::Create(serde_json::to_vec(&script).unwrap_or_default().into());

@@ -3,8 +3,8 @@
 
 use super::jmap_client::JmapClient;
 use crate::client::Client;
+use crate::world::World;
 use crate::world::application::{outbox, owner};
-use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, timeout};
 use mail_core::accounts::Account;
 use mail_core::directory::{Directory, LocalDirectory};
@@ -15,7 +15,7 @@ use model::directory::DirectoryCommand;
 use model::directory::import::NewAccount;
 use model::directory::row::Credentials;
 use model::directory::view::Target;
-use model::{AccountId, Command, Feature, GroupId};
+use model::{AccountId, Command, GroupId};
 use protocols_base::address::Address;
 use protocols_jmap::{Capability, Request, ids};
 use protocols_smtp::Recipient;
@@ -31,13 +31,9 @@ const LIMIT: usize = 2;
 /// A paused machine does not answer.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// Takes so many steps with each client, once the cluster's format has masks.
+/// Takes so many steps with each client.
 pub async fn run(mut client: Client, steps: u64) {
     let world = client.world().clone();
-    let supports = || world.ask(world.any_machine(), |cluster| async move { cluster.supports_stale(Feature::Masks) });
-    while !matches!(timeout(PATIENCE, supports()).await, Ok(Some(true))) {
-        sleep(4 * LOOK).await;
-    }
     let account = NewAccount {
         address: ADDRESS.into(),
         name: String::new(),

@@ -13,11 +13,10 @@ use crate::world::application::{accounts, name_of, owner};
 use crate::world::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use cluster::runtime::{sleep, timeout};
 use mail_flow::scripts::stored::StoredScript;
-use model::directory::view::active_format;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{AccountId, Feature, GroupId, Reply};
+use model::{AccountId, Reply};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -99,10 +98,10 @@ impl Sender {
         Conversation::new(line).send(&[to], bytes).await.unwrap_or(Sent::Unknown)
     }
 
-    /// The process of a machine, if it remembers the attempts that it defers.
+    /// The process of a machine, which remembers the attempts that it defers.
     fn remembering(&self, machine: Machine) -> Option<(Machine, executor::Owner)> {
-        let format = active_format(&self.world.cluster(machine)?.read_stale(GroupId::DIRECTORY).ok()?).ok()?;
-        Feature::SickNodes.is_in(format).then_some((machine, self.world.life(machine)?.owner))
+        self.world.cluster(machine)?;
+        Some((machine, self.world.life(machine)?.owner))
     }
 
     async fn send(&mut self, to: &[AccountId]) {

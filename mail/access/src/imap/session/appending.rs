@@ -11,7 +11,7 @@ use mail_mailbox::append::Appends;
 use mail_mailbox::parts;
 use model::directory::quota::Usage;
 use model::limits::INLINE_BODY_BYTES_MAX;
-use model::{Feature, Flags, FolderId, Uid};
+use model::{Flags, FolderId, Uid};
 use protocols_base::store::{Limit, StoreError};
 use protocols_imap::store::{FlagNames, PartSource, Reply};
 use std::sync::Arc;
@@ -80,8 +80,7 @@ impl MailboxSession {
     /// trip: the client need not send it in vain.
     async fn likely_target(&self, owner: &Account, name: &str, size_bytes: u64) -> Option<FolderId> {
         let is_plain = size_bytes <= INLINE_BODY_BYTES_MAX as u64 && self.works_on_own() && !self.has_lost_quorum();
-        let is_known = self.mailboxes.proposer.cluster.supports_stale(Feature::AppendByName);
-        (is_plain && is_known).then(|| self.local_folder(owner, name))?
+        is_plain.then(|| self.local_folder(owner, name))?
     }
 
     pub(super) async fn append_part(&mut self, source: PartSource) -> Answer {

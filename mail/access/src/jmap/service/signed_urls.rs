@@ -17,16 +17,11 @@ pub fn holder(user: AccountId, grant: &Grant, account: &str) -> String {
 
 impl JmapService {
     pub(super) async fn signed_blob(&self, holder: &str, blob: &str) -> io::Result<Option<Content>> {
-        // A node of an earlier release names no credential.
-        let (account, credential) = holder.split_once('.').map_or((holder, None), |(id, name)| (id, Some(name)));
+        let Some((account, credential)) = holder.split_once('.') else { return Ok(None) };
         let (shared, account) = account.split_once('~').unwrap_or((account, account));
         let found = ids::parse_account(account).zip(ids::parse_account(shared));
         let Some((id, account)) = found else { return Ok(None) };
-        let owner = match credential {
-            Some(name) => self.backend.passwords.by_credential_name(id, name).await,
-            None => self.backend.passwords.accounts.enabled(id),
-        };
-        let owner = match owner {
+        let owner = match self.backend.passwords.by_credential_name(id, credential).await {
             Ok(owner) => owner,
             Err(AuthError::Unavailable) => return Err(io::ErrorKind::NotConnected.into()),
             Err(_) => return Ok(None),

@@ -17,10 +17,10 @@ use mail_api::mail::{Answer, Blob, ByteRange, Content, MailAccount, SocketMessag
 use mail_core::accounts::Account;
 use mail_core::ids::SessionId;
 use mail_logins::auth::passwords::Grant;
-use model::{Feature, OperationId};
+use model::OperationId;
 use protocols_base::store::StoreError;
 use protocols_jmap::ids::{self, BlobId};
-use protocols_jmap::{NewEmail, Request, RequestError, session, show_outcome, upload_quota_text};
+use protocols_jmap::{NewEmail, Request, RequestError, session, show_outcome};
 use serde_json::{Value, json};
 use std::io;
 use std::net::IpAddr;
@@ -64,8 +64,7 @@ impl UserMail {
     fn limits(&self) -> session::Limits {
         let mailboxes = &self.backend.mailboxes;
         let (message_bytes_max, redirects_max) = (mailboxes.message_bytes_max(), mailboxes.redirects_max());
-        let has_dav = Feature::Dav.is_in(mailboxes.proposer.cluster.active_format_stale());
-        session::Limits { message_bytes_max, redirects_max, has_dav }
+        session::Limits { message_bytes_max, redirects_max }
     }
 
     async fn keep(&self, content: Content) -> Result<(OperationId, u64), StoreError> {
@@ -180,7 +179,6 @@ impl MailAccount for UserMail {
                     Answer { status: 201, media_type: JSON, body: body.to_string().into_bytes() }
                 }
                 Err(StoreError::TooBig) => upload_too_large(bytes_max),
-                Err(StoreError::Limit) => problem(429, "about:blank", &upload_quota_text()),
                 Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
                 Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
             }

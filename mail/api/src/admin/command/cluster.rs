@@ -41,12 +41,12 @@ commands! { Cluster:
     /// Takes leadership and sessions from a node, so that it can be stopped unnoticed.
     "node-drain" NodeDrain { name: String } -> "done" () {
         text: format!("node drain {name}"),
-        rights: admins(), effect: Changes(Upgrade, Atomic), risk: Harmless, redact: nothing,
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
     "node-undrain" NodeUndrain { name: String } -> "done" () {
         text: format!("node undrain {name}"),
-        rights: admins(), effect: Changes(Upgrade, Atomic), risk: Harmless, redact: nothing,
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
     /// Moves everything from a node, then refuses it for ever.

@@ -1,45 +1,11 @@
-//! `released.txt` has the commands of 0.12.3 in their serialised form, with the properties that they had there.
+//! The form of replies, what a viewer sees of them, and the risk of commands.
 
 use super::*;
 use crate::admin::{AddressChange, Note, Retained, Risk, TraceItem};
 use serde_json::{Value, json};
 
-/// Whether `whole` is `part` with further fields, which a sample leaves to their defaults.
-fn has(whole: &Value, part: &Value) -> bool {
-    match (whole, part) {
-        (Value::Object(whole), Value::Object(part)) => {
-            part.iter().all(|(name, part)| whole.get(name).is_some_and(|whole| has(whole, part)))
-        }
-        (Value::Array(whole), Value::Array(part)) => {
-            whole.len() == part.len() && whole.iter().zip(part).all(|(whole, part)| has(whole, part))
-        }
-        _ => whole == part,
-    }
-}
-
-fn properties(Descriptor { rights, effect, risk, .. }: Descriptor) -> String {
-    let list = |items: Vec<String>, mark| if items.is_empty() { "-".to_owned() } else { items.join(mark) };
-    let roles = list(rights.roles.iter().map(|role| format!("{role:?}")).collect(), "+");
-    let subjects = list(rights.subjects.into_iter().cloned().collect(), ",");
-    let flags = [
-        (" changes", effect.changes()),
-        (" directory", effect.needs_current_directory()),
-        (" audited", effect.is_audited()),
-        (" shard", effect.changes_shard()),
-        (" dangerous", risk != Risk::Harmless),
-        (" opens", matches!(risk, Risk::Opens(_))),
-    ];
-    let flags: String = flags.into_iter().filter_map(|(name, is_set)| is_set.then_some(name)).collect();
-    format!("{roles} {subjects} {:?} {:?}{flags}", rights.reach, effect.shape())
-}
-
 #[test]
-fn released_commands_keep_their_form_and_their_properties() {
-    for (sent, expected) in include_str!("released.txt").lines().map(|line| line.split_once(" => ").unwrap()) {
-        let command: AdminCommand = serde_json::from_str(sent).unwrap_or_else(|error| panic!("{sent}: {error}"));
-        assert!(has(&json!(command), &serde_json::from_str(sent).unwrap()), "{sent}: {}", json!(command));
-        assert_eq!(properties(command.describe()), expected, "{sent}");
-    }
+fn an_unknown_command_is_not_decoded() {
     assert!(serde_json::from_str::<AdminCommand>(r#"{"auth":"later"}"#).is_err());
 }
 

@@ -249,7 +249,7 @@ pub struct ClusterNode {
     pub member_of: u32,
     /// Whether another node runs a newer release.
     pub outdated: bool,
-    /// Unknown when it is unreachable or runs an earlier release.
+    /// Unknown when it is unreachable.
     pub disk: Option<DiskSpace>,
 }
 

@@ -133,16 +133,16 @@ pub struct NodeItem {
     /// The round trip between it and the asked node, in milliseconds, rounded up. Unknown for the asked node itself.
     #[serde(default)]
     pub round_trip_ms: Option<u64>,
-    /// Unknown when it is unreachable or runs an earlier release.
+    /// Unknown when it is unreachable.
     #[serde(default)]
     pub disk_state: Option<DiskState>,
     /// Free bytes on the disk of its data directory, when known.
     #[serde(default)]
     pub disk_free_bytes: Option<u64>,
-    /// The peers that it does not reach directly. Empty when it is unreachable or runs an earlier release.
+    /// The peers that it does not reach directly. Empty when it is unreachable.
     #[serde(default)]
     pub broken_links: Vec<BrokenLink>,
-    /// Only while it copies shards, as after it has joined. Unknown when it is unreachable or runs an earlier release.
+    /// Only while it copies shards, as after it has joined. Unknown when it is unreachable.
     #[serde(default)]
     pub copying: Option<CopyProgress>,
 }

@@ -36,7 +36,7 @@ pub struct SpamStatus {
     pub day: SpamFigures,
     /// The last 30 days.
     pub month: SpamFigures,
-    /// Up to 13 weeks, the current one first. Absent from a node of an earlier release.
+    /// Up to 13 weeks, the current one first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub weeks: Vec<SpamWeek>,
     /// The names of the nodes that did not answer, whose figures are left out.

@@ -1,8 +1,7 @@
 //! One item of the setting `route`. Its syntax is stored, so the parser must keep accepting what it has accepted.
 
 use super::pattern::single_address;
-use super::{Endpoint, Hop, Pattern, Relay};
-use model::Feature;
+use super::{Hop, Pattern, Relay};
 use std::fmt;
 use std::str::FromStr;
 
@@ -137,18 +136,6 @@ impl Rule {
             && (question != Question::Archive || self.action == other.action)
     }
 
-    /// What the cluster must support, unless all releases understand the rule.
-    pub fn feature(&self) -> Option<Feature> {
-        match (&self.action, &self.pattern) {
-            (Action::ByExchange(_) | Action::Tls(_) | Action::To(Hop::Reject), _) => Some(Feature::RelayRules),
-            (
-                Action::To(Hop::Host(Relay { address: Endpoint::Tcp(_), .. })),
-                Pattern::Domain(_) | Pattern::Subdomains(_),
-            ) => None,
-            _ => Some(Feature::SickNodes),
-        }
-    }
-
     pub(super) fn question(&self) -> Question {
         match self.action {
             Action::To(_) | Action::Relay(_) => Question::HopOfRecipient,
@@ -255,7 +242,7 @@ mod tests {
             "archive-to:*.example.org=archive@example.org",
         ] {
             let rule: Rule = text.parse().unwrap();
-            assert_eq!((rule.to_string().as_str(), rule.feature().is_none()), (text, text == "example.net=a:25"));
+            assert_eq!(rule.to_string(), text);
         }
     }
 

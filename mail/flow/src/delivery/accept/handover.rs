@@ -14,7 +14,7 @@ use mail_core::dkim::is_sent_here;
 use model::directory::view::Target;
 use model::limits::RESUMABLE_FOR_MS;
 use model::queue::{QueueCommand, handover, view};
-use model::{AccountId, Command, Feature, GroupId, MessageId, ReadError, Refusal, Reply as Applied};
+use model::{AccountId, Command, GroupId, MessageId, ReadError, Refusal, Reply as Applied};
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols_smtp::{EnhancedCode, Recipient, Reply};
 use spam::Verdict;
@@ -108,10 +108,6 @@ async fn waited<'a>(
     shard: GroupId,
     arrival: &'a Arrival,
 ) -> Result<Waited<'a>, Reply> {
-    // Copies wait only from this format on, so this node's directory lags.
-    if !queue.shards.cluster.supports_stale(Feature::SickNodes) {
-        return Err(unavailable());
-    }
     let header = read_head(&queue.shards.cluster, &arrival.body, HEADER_SECTION_BYTES_MAX).await?;
     let verdict = Top::of(&header).and_then(|top| top.verdict).map(|(verdict, _)| verdict);
     let is_own = arrival.mail.sender.is_none() && is_sent_here(&header);

@@ -67,7 +67,7 @@ pub async fn store_once(acceptance: &Acceptance<'_>, route: Route) -> Result<Res
 }
 
 fn can_resume(shards: &Shards, record: Abandoned) -> bool {
-    is_resumable(record.message, shards.clock.now()) && shards.cluster.can_abandon()
+    is_resumable(record.message, shards.clock.now())
 }
 
 /// Takes the place of an abandoned attempt with the same fingerprint, if there is one. Returns the new attempt.

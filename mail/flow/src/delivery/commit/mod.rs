@@ -13,4 +13,4 @@ pub use mailboxes::{Attempt, Committer, Results, gone, trace_filed};
 pub use new_folder::create_folder;
 pub use owner_notice::{announce_hold, header, notify_owner, vacation_failure};
 pub use queue::{Enqueuer, Fate, Unconfirmed, settle, trace_queued};
-pub use shards::{Shards, is_done, try_blocking, unavailable, unread};
+pub use shards::{Shards, try_blocking, unavailable, unread};

@@ -7,7 +7,6 @@ use cluster::runtime::{blocking, timeout};
 use futures::future::join_all;
 use mail_core::accounts::{Account, Proposer};
 use mail_core::quota::read_directory;
-use mail_core::replication::format::supports_if_known;
 use mail_mailbox::inheritance::copy_acl;
 use model::directory::{self, groups, shared};
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
@@ -63,7 +62,7 @@ async fn propose_folder(
     shards: &Shards,
     account: &Account,
     name: &str,
-    mut role: Option<SpecialUse>,
+    role: Option<SpecialUse>,
 ) -> Result<Result<bool, String>, Reply> {
     if let Err(reason) = check_new(name) {
         // A stored folder may break the rule for new names.
@@ -71,11 +70,6 @@ async fn propose_folder(
         return Ok(found.map_err(unreadable)?.map(|_| false).ok_or_else(|| reason.to_string()));
     }
     shards.make(account).await?;
-    if let Some(feature) = role.and_then(SpecialUse::feature)
-        && !supports_if_known(&shards.cluster, feature).await
-    {
-        role = None;
-    }
     let create = |special_use| MailboxCommand::CreateFolder { account: account.id, name: name.to_owned(), special_use };
     let mut created = shards.change_in(account.shard, create(role)).await?;
     // Another folder has taken the role since the script ran.

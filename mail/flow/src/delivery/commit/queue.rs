@@ -14,7 +14,7 @@ use mail_core::replication::propose::propose_until;
 use mail_core::retry::Retry;
 use model::queue::row::Lease;
 use model::queue::{NewQueued, QueueCommand, small_body};
-use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{AccountId, BodyRef, Command, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols_smtp::Reply;
 use std::sync::Arc;
 
@@ -47,14 +47,6 @@ impl Enqueuer {
     /// # Errors
     /// The reply when they cannot be staged.
     pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
-        // Not confirmed: the accounts come from the same local directory, and queuing must not wait for its leader.
-        // A copy waits only from that format on.
-        let has_waiting = queued.iter().flat_map(|new| &new.row.recipients).any(|to| to.progress.is_waiting());
-        let names_accounts = has_waiting || self.shards.cluster.supports_stale(Feature::SickNodes);
-        queued.iter_mut().for_each(|new| enqueue::to_format(&mut new.row, names_accounts));
-        if !self.shards.cluster.supports_stale(Feature::ArchivedRecipients) {
-            queued.iter_mut().for_each(|new| enqueue::without_archived(&mut new.row));
-        }
         if queued.len() <= INLINE_ROWS_MAX {
             return Ok(queued);
         }
@@ -95,12 +87,9 @@ impl Enqueuer {
         let cluster = &self.shards.cluster;
         let rows = self.prepare_rows(rows).await.map_err(|reply| Unconfirmed { reply, is_in_doubt: false })?;
 
-        let is_small = small_body::fit(&rows) && cluster.supports_stale(Feature::SmallQueueBodies);
-        // Not confirmed: queuing must not wait for the directory's leader, and the login has come from the same rows.
+        let is_small = small_body::fit(&rows);
         let command = match submitter {
-            Some(account) if cluster.supports_stale(Feature::SpamFilter) => {
-                QueueCommand::EnqueueFrom { account, small: is_small, messages: rows }
-            }
+            Some(account) => QueueCommand::EnqueueFrom { account, small: is_small, messages: rows },
             _ if is_small => QueueCommand::EnqueueSmall(rows),
             _ => QueueCommand::Enqueue(rows),
         };

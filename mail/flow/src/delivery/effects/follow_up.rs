@@ -1,8 +1,7 @@
 //! What scripts cause besides copies: the messages that they write, what they remember, and notes of their failures.
 
 use super::Effects;
-use super::legacy::{Places, Scheme, choose_scheme, id_of_vacation_notice, keep, mark};
-use crate::delivery::commit::{Committer, create_folder, notify_owner, vacation_failure, written};
+use crate::delivery::commit::{create_folder, notify_owner, vacation_failure, written};
 use crate::delivery::plan::entries::OwnCopy;
 use crate::delivery::plan::record::{self, id_of_mail};
 use crate::delivery::plan::{Plan, Planned, accepted};
@@ -24,10 +23,6 @@ use std::collections::BTreeSet;
 
 /// What the notice of a failed vacation response is remembered by; other keys are hashes.
 const VACATION_NOTICE_KEY: [u8; 32] = [0; 32];
-
-/// What the owner of a script is told in [`Scheme::Contested`].
-const CONTESTED: &str =
-    "the message is kept: its delivery was interrupted during an upgrade, and it may not have been sent to everybody";
 
 impl Effects<'_> {
     /// A folder that a copy needs and that cannot be made is the inbox.
@@ -86,46 +81,11 @@ impl Effects<'_> {
     }
 
     /// Sends and remembers for the recipients in an account, once the copies are stored.
-    pub async fn follow_up(
-        &self,
-        committer: &mut Committer<'_>,
-        account: AccountId,
-        plans: &[Planned<'_>],
-    ) -> Result<(), Reply> {
-        let cause = self.arrival.id;
-        let (places, mut scheme) = (Places { cause, account }, Scheme::Own);
-        if accepted(plans).any(|plan| plan.to_send().next().is_some()) {
-            let mut list = Vec::new();
-            for (_, plan) in plans {
-                list.push(plan.as_ref().map_or(Vec::new(), |plan| Vec::from_iter(plan.sent.iter().map(|it| it.0))));
-            }
-            scheme = choose_scheme(self.shards, places, &list).await?;
-        }
-        if scheme == Scheme::Contested {
-            tracing::warn!(id = %cause, account = account.0, "script mail not sent: another attempt may have sent it");
-            let needed = accepted(plans).find(|plan| plan.to_send().any(|sent| sent.is_required));
-            if let Some(plan) = needed {
-                keep(committer, plan.target).await?;
-                let (script, now) = (plan.sorted.script.as_ref(), self.shards.clock.now());
-                if let Some(failure) = script.and_then(|it| it.failure(&it.error(CONTESTED), (cause, now))) {
-                    self.note(account, &failure).await;
-                }
-            }
-        }
-        let (mut queued, mut is_complete) = (BTreeSet::new(), true);
-        for (place, (_, plan)) in plans.iter().enumerate() {
-            let Ok(plan) = plan else { continue };
-            if scheme != Scheme::Contested {
-                let places = (scheme == Scheme::Numbered && place == 0).then_some(places);
-                is_complete &= self.send(plan.target, places, &plan.sent, &mut queued).await?;
-            }
+    pub async fn follow_up(&self, plans: &[Planned<'_>]) -> Result<(), Reply> {
+        let mut queued = BTreeSet::new();
+        for plan in accepted(plans) {
+            self.send(plan.target, &plan.sent, &mut queued).await?;
             self.conclude(plan).await;
-        }
-        if scheme == Scheme::Numbered
-            && is_complete
-            && let Err(reply) = mark(self.shards, places.completion()).await
-        {
-            Step::Script.report_failure(cause, reply);
         }
         Ok(())
     }
@@ -203,4 +163,10 @@ impl Effects<'_> {
         let text = vacation_failure(&target.address, cause, (message, now));
         notify_owner(self.shards, (self.shard, account), record, text).await
     }
+}
+
+/// The id of the owner's notice of a failed vacation response. Shards remember it, so it never changes.
+fn id_of_vacation_notice(cause: MessageId, account: AccountId) -> MessageId {
+    let name = [&cause.0[..], &account.0.to_be_bytes(), &(u64::MAX - 1).to_be_bytes()].concat();
+    record::hashed_id(cause.millis(), &name)
 }

@@ -4,7 +4,6 @@
 
 mod duplicates;
 mod follow_up;
-mod legacy;
 pub mod lineage;
 pub mod redirects;
 pub mod sending;

@@ -2,10 +2,9 @@
 //! cause.
 
 use super::Effects;
-use super::legacy::{Places, mark};
 use crate::delivery::commit::{Content, stage, unavailable};
+use crate::delivery::listed;
 use crate::delivery::plan::{Sent, enqueue};
-use crate::delivery::{Message, listed};
 use crate::recipients::{Fanout, LocalTarget, Policy, Resolved, Sender, WITHHELD};
 use mail_core::TRACE;
 use mail_core::optional::Step;
@@ -49,10 +48,9 @@ impl Effects<'_> {
         Ok(Sent { message, record, is_required: mail.purpose == Purpose::Rejection })
     }
 
-    /// Queues it under `id`. Afterwards the shard remembers its own id too.
-    async fn queue_sent(&self, sent: &Sent, id: MessageId) -> Result<(), Reply> {
+    async fn queue_sent(&self, sent: &Sent) -> Result<(), Reply> {
         let Sent { message, record, .. } = sent;
-        let rows = self.queue.rows(&Message { id, ..message.clone() }, None);
+        let rows = self.queue.rows(message, None);
         let mut messages = self.queue.prepare_rows(rows).await?;
         if let Some(record) = record {
             enqueue::record_as(&mut messages, *record);
@@ -61,25 +59,19 @@ impl Effects<'_> {
             Some(by) => QueueCommand::EnqueueBy { by, messages },
             None => QueueCommand::Enqueue(messages),
         });
-        self.shards.queue_under(id, command).await?;
-        if id != message.id {
-            mark(self.shards, message.id).await?;
-        }
-        Ok(())
+        self.shards.queue_under(message.id, command).await
     }
 
     /// Queues what the script of an account sends because of a message, unless `queued` has it. Only required mail can
-    /// fail (I16); false if other mail has. With `places` the ids are numbered.
+    /// fail (I16).
     pub async fn send(
         &self,
         target: &LocalTarget,
-        places: Option<Places>,
         sent: &[(MessageId, Option<Arc<Sent>>)],
         queued: &mut BTreeSet<MessageId>,
-    ) -> Result<bool, Reply> {
+    ) -> Result<(), Reply> {
         let cause = self.arrival.id;
-        let mut is_complete = true;
-        for (number, (_, sent)) in sent.iter().enumerate() {
+        for (_, sent) in sent {
             let Some(sent) = sent.as_deref() else { continue };
             let message = &sent.message;
             let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
@@ -87,11 +79,10 @@ impl Effects<'_> {
                 trace_sent(cause, target, (message.id, &to));
                 continue;
             }
-            let id = places.map_or(message.id, |places| places.id(number));
-            let refusal = match self.queue_sent(sent, id).await {
+            let refusal = match self.queue_sent(sent).await {
                 Ok(()) => {
                     queued.insert(message.id);
-                    trace_sent(cause, target, (id, &to));
+                    trace_sent(cause, target, (message.id, &to));
                     continue;
                 }
                 Err(refusal) => refusal,
@@ -100,9 +91,8 @@ impl Effects<'_> {
                 return Err(refusal);
             }
             Step::Script.report_failure(cause, refusal);
-            is_complete = false;
         }
-        Ok(is_complete)
+        Ok(())
     }
 }
 

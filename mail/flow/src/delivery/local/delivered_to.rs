@@ -18,12 +18,11 @@ use mail_core::body::header_in_memory;
 use mail_core::directory::Directory;
 use mail_core::masks::{self, Masked};
 use mail_core::optional::Step;
-use mail_core::replication::format::supports_if_known;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::judge::{Assessment, Content};
 use mail_junk::spam::sender::Sender;
 use mail_mailbox::reading::source::MessageSource;
-use model::{AccountId, BodyRef, Feature, GroupId, ReadError};
+use model::{AccountId, BodyRef, GroupId, ReadError};
 use protocols_base::address::Address;
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols_jmap::masked_email::record_message;
@@ -62,10 +61,6 @@ async fn try_prepare_copies(delivery: &Delivery, arrival: &Arrival, targets: &mu
         && !mark(directory, targets).boxed().await.map_err(|error| io::Error::other(error.to_string()))?
     {
         return Err(io::Error::other("cannot tell whether a recipient is a masked address"));
-    }
-    // Only a filing entry carries several bodies.
-    if !supports_if_known(cluster, Feature::Filing).await {
-        return Ok(());
     }
     let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
     let (general, length) = replaced.unzip();

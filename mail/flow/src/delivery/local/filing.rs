@@ -60,8 +60,8 @@ impl Filing<'_, '_> {
         }
 
         self.store(operation, &mut shares, &mut accounts).await?;
-        for (account, plans) in &accounts {
-            self.effects.follow_up(self.committer, *account, plans).await?;
+        for plans in accounts.values() {
+            self.effects.follow_up(plans).await?;
         }
         self.close(&shares, &mut accounts).await;
 

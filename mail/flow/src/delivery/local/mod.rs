@@ -26,9 +26,8 @@ use folders::{rows_with_folders, with_folders};
 use futures::FutureExt as _;
 use mail_core::directory::Directory;
 use mail_core::masks;
-use mail_core::replication::format::supports;
 use model::mailbox::{LocalRecipient, MailboxCommand};
-use model::{Feature, GroupId, OperationId, Refusal, Reply as Applied};
+use model::{GroupId, OperationId, Refusal, Reply as Applied};
 use protocols_smtp::Reply;
 use quota_warning::warn_owners;
 use reconsider::reconsider;
@@ -117,7 +116,7 @@ async fn deliver<'a>(
 
     let mut results = None;
     let is_simple = scheduling.is_none() && is_one_copy_each(targets) && rooms.suffice();
-    if is_simple && expects_no_scripts(&shards.cluster, filters, targets)? {
+    if is_simple && expects_no_scripts(filters, targets)? {
         results = deliver_unfiltered(committer, operation, targets, &mut rooms).await?;
         if results.is_none() {
             // The shard remembers its refusal under the first id (I8).
@@ -207,36 +206,22 @@ async fn run_scripts(effects: Effects<'_>, targets: &[LocalTarget]) -> Result<Ve
     let Effects { shards, filters: Some(filters), shard, arrival, .. } = effects else {
         return Ok(as_addressed(targets));
     };
-    if !supports(&shards.cluster, Feature::Filing).await.map_err(|_| unavailable())? {
-        return Ok(as_addressed(targets));
-    }
     let rows = rows_with_folders(shards, shard, targets).await?;
     let (filters, bodies) = (Arc::clone(filters), shards.cluster.bodies());
     let query = Query::new(arrival.id, &*shards.clock);
     let (arrival, targets) = (arrival.clone(), targets.to_vec());
-    // With it come the rules by which the shortcut leaves muted threads to this path.
-    let has_muting = shards.cluster.supports_stale(Feature::Muting);
     try_blocking(move || {
         let decided = filters.decide((&rows, &bodies), &arrival, &targets, query)?;
         let mut decisions = decided.unwrap_or_else(|| as_addressed(&targets));
-        if has_muting {
-            muted::revise((&rows, &bodies), &arrival, &targets, &mut decisions);
-        }
+        muted::revise((&rows, &bodies), &arrival, &targets, &mut decisions);
         Ok::<_, io::Error>(decisions)
     })
     .await
 }
 
 /// Whether to try the message without asking for scripts first, which takes a round trip to the leader.
-fn expects_no_scripts(
-    cluster: &Cluster,
-    filters: Option<&Arc<Filters>>,
-    targets: &[LocalTarget],
-) -> Result<bool, Reply> {
+fn expects_no_scripts(filters: Option<&Arc<Filters>>, targets: &[LocalTarget]) -> Result<bool, Reply> {
     let Some(filters) = filters else { return Ok(false) };
-    if !cluster.supports_stale(Feature::UnfilteredDelivery) {
-        return Ok(false);
-    }
     Ok(!filters.expects_scripts(targets).map_err(unread)?)
 }
 

@@ -13,7 +13,7 @@ use futures::FutureExt as _;
 use mail_core::accounts::Account;
 use mail_core::quota::{Unlimited, read_directory, usage_of};
 use mail_core::units::quota_text;
-use mail_junk::expiry::eviction::{self, Terms};
+use mail_junk::expiry::eviction;
 use mail_junk::expiry::removal;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::announced::Notice;
@@ -22,7 +22,7 @@ use model::directory::view::{self, Target};
 use model::mailbox::MailboxCommand;
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::journal::{self, Kind};
-use model::{AccountId, Feature, GroupId, ModSeq, Read, ReadError};
+use model::{AccountId, GroupId, ModSeq, Read, ReadError};
 use protocols_smtp::{EnhancedCode, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -90,19 +90,19 @@ impl Room {
     }
 
     /// The command that removes a batch of the oldest Junk; `None` unless Junk can make enough room.
-    fn eviction(&self, rows: &dyn Read, terms: Terms) -> Result<Option<MailboxCommand>, ReadError> {
-        eviction::command(rows, self.owner.id, terms, self.counted(), |left| self.quota.has_room(left, self.more))
+    fn eviction(&self, rows: &dyn Read, notice: Notice) -> Result<Option<MailboxCommand>, ReadError> {
+        eviction::command(rows, self.owner.id, notice, self.counted(), |left| self.quota.has_room(left, self.more))
     }
 
     /// As [`Self::eviction`], for mail that is not spam. Sets `held` if eviction alone is not enough.
-    fn make_room(&mut self, rows: &dyn Read, terms: Terms) -> Result<Option<MailboxCommand>, ReadError> {
+    fn make_room(&mut self, rows: &dyn Read, notice: Notice) -> Result<Option<MailboxCommand>, ReadError> {
         self.held = Usage::default();
-        let command = self.eviction(rows, terms)?;
+        let command = self.eviction(rows, notice)?;
         if command.is_some() || self.check().is_ok() {
             return Ok(command);
         }
-        self.held = eviction::held(rows, self.owner.id, terms.notice)?;
-        if self.held == Usage::default() { Ok(None) } else { self.eviction(rows, terms) }
+        self.held = eviction::held(rows, self.owner.id, notice)?;
+        if self.held == Usage::default() { Ok(None) } else { self.eviction(rows, notice) }
     }
 }
 
@@ -175,21 +175,20 @@ impl Quotas<'_> {
         matches!(archives, Ok(Ok(archives)) if !archives.contains(&account))
     }
 
-    fn eviction_terms(&self, account: AccountId) -> Terms {
-        let notice = self.spam.map(|filter| Notice::for_account(&filter.node.context(), account)).unwrap_or_default();
-        Terms { notice, is_upgraded: self.shards.cluster.supports_stale(Feature::FolderRetention) }
+    fn notice_for(&self, account: AccountId) -> Notice {
+        self.spam.map(|filter| Notice::for_account(&filter.node.context(), account)).unwrap_or_default()
     }
 
     async fn evict_junk(&self, room: &mut Room) -> Result<(), Reply> {
         let Account { id, shard, .. } = room.owner;
         let forwarding = Forwarding { shards: self.shards, filters: self.filters };
         for _ in 0..=JUNK_EVICTED_MAX.div_ceil(FILES_PER_ENTRY) {
-            let mut terms = self.eviction_terms(id);
-            terms.notice.is_disabled |= forwarding.have_links_ended(self.spam, shard, id).boxed().await;
+            let mut notice = self.notice_for(id);
+            notice.is_disabled |= forwarding.have_links_ended(self.spam, shard, id).boxed().await;
             let (rows, mut current) = (self.shards.rows(shard).await?, room.clone());
             let planned = blocking(move || {
                 current.used = usage_of(&rows, id)?;
-                let command = current.make_room(&rows, terms)?;
+                let command = current.make_room(&rows, notice)?;
                 Ok::<_, ReadError>((current, command))
             });
             let (current, command) = planned.await.map_err(|_| unavailable())?.map_err(unread)?;
@@ -239,14 +238,14 @@ impl Quotas<'_> {
     async fn may_succeed_anyway(&self, mut room: Room) -> bool {
         let Ok(rows) = self.shards.cluster.read_stale(room.owner.shard) else { return true };
         let (filters, may_evict) = (self.filters.cloned(), self.may_evict_junk(room.owner.id).await);
-        let terms = self.eviction_terms(room.owner.id);
+        let notice = self.notice_for(room.owner.id);
         let looked = blocking(move || {
             let may_store_nothing =
                 filters.map_or(Ok(false), |filters| filters.may_store_nothing(&rows, room.owner.id))?;
             if may_store_nothing || !may_evict {
                 return Ok(may_store_nothing);
             }
-            Ok::<_, ReadError>(room.make_room(&rows, terms)?.is_some() || room.check().is_ok())
+            Ok::<_, ReadError>(room.make_room(&rows, notice)?.is_some() || room.check().is_ok())
         });
         !matches!(looked.await, Ok(Ok(false)))
     }

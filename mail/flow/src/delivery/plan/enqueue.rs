@@ -230,20 +230,6 @@ fn pending(target: &Target) -> Progress {
     }
 }
 
-/// Without [`model::Feature::SickNodes`] a row cannot name the accounts of its recipients.
-pub fn to_format(row: &mut QueueRow, names_accounts: bool) {
-    if !names_accounts {
-        row.recipients.iter_mut().for_each(|recipient| recipient.progress = Progress::Pending);
-    }
-}
-
-/// Without [`model::Feature::ArchivedRecipients`] an archive copy names no recipients.
-pub fn without_archived(row: &mut QueueRow) {
-    for recipient in row.recipients.iter_mut().filter(|to| !to.progress.archived().is_empty()) {
-        recipient.progress = Progress::Pending;
-    }
-}
-
 fn local(target: &Target) -> Option<String> {
     match target {
         Target::Account { address, folder: Some(folder), .. } => {
@@ -320,11 +306,7 @@ mod tests {
         assert_eq!(addresses, ["ann@example.org", "ann+x@example.org"]);
         assert_eq!(rows[0].row.recipients[0].original.as_deref(), Some("rfc822;list@example.org"));
         assert_eq!(rows[0].row.sender, "zoe@example.org");
-        for (names_accounts, progress) in [(true, Progress::PendingFor(AccountId(1))), (false, Progress::Pending)] {
-            let mut row = rows[1].row.clone();
-            to_format(&mut row, names_accounts);
-            assert_eq!(row.recipients[1].progress, progress);
-        }
+        assert_eq!(rows[1].row.recipients[1].progress, Progress::PendingFor(AccountId(1)));
     }
 
     #[test]
@@ -415,7 +397,8 @@ mod tests {
         let mut row = rows(&message(lists.to_vec()), Some(&withheld), &Retry::default()).remove(0).row;
         assert_eq!(Vec::from_iter(aliases(&row).into_keys()), ["a.example", "b.example"]);
         assert_eq!(row.recipients[0].original.as_deref(), Some("rfc822;x@other.example"));
-        to_format(&mut row, false);
+        // As a release before format 19 has queued it.
+        row.recipients.iter_mut().for_each(|recipient| recipient.progress = Progress::Pending);
         assert_eq!(Vec::from_iter(aliases(&row).into_keys()), [""]);
     }
 

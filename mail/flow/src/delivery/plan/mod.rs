@@ -85,11 +85,6 @@ impl<'a> Plan<'a> {
         !self.sorted.copies.is_empty() || self.sorted.mails.iter().any(|(_, copy)| copy.is_some())
     }
 
-    /// What has yet to be queued.
-    pub fn to_send(&self) -> impl Iterator<Item = &Sent> {
-        self.sent.iter().filter_map(|(_, sent)| sent.as_deref())
-    }
-
     /// Logs an action that has failed, and keeps the first such error for the script's owner.
     pub fn fail(&mut self, error: &RunError, (message, now): (MessageId, UnixMillis)) {
         failures::report(message, self.target.account, error);

@@ -11,7 +11,7 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
-use model::{AccountId, Feature, GroupId, Read, ReadError, codec};
+use model::{AccountId, GroupId, Read, ReadError, codec};
 use protocols_base::retention::{self, Defaults};
 use protocols_base::store::StoreError;
 use std::time::Duration;
@@ -75,12 +75,11 @@ impl Removals {
 }
 
 impl SpamFilter {
-    /// `None` while the site has switched digests off, or not all nodes serve their links.
+    /// `None` while the site has switched digests off.
     pub fn digest_removals(&self) -> Option<Removals> {
         let settings = self.node.settings.current();
-        let is_on = settings.junk_digest && self.node.cluster.supports_stale(Feature::JunkDigest);
         let eviction_seconds = settings.junk_retention.as_secs();
-        is_on.then(|| Removals { defaults: self.retention_defaults(), eviction_seconds })
+        settings.junk_digest.then(|| Removals { defaults: self.retention_defaults(), eviction_seconds })
     }
 
     /// Blocks.

@@ -232,7 +232,7 @@ fn the_digest_runs_whenever_junk_can_lose_mail_although_the_filter_is_off() {
         let changes = ObjectChanges { kind: Kind::RETENTION, if_in_state: None, changes };
         sample.apply(MailboxCommand::Objects { account, changes });
         let folders = Vec::from_iter(site.map(|days| (Selector::Role(SpecialUse::Junk), seconds(days))));
-        let defaults = Defaults { is_supported: true, folders, junk_seconds: None };
+        let defaults = Defaults { folders, junk_seconds: None };
         let removals = Removals { defaults, eviction_seconds: seconds(eviction) };
         let found = removals.threatened(sample.rows(), account, || Ok(has_quota)).unwrap();
         assert_eq!(found.map(|(_, periods)| periods.notice_ms / DAY), notice, "{site:?} {eviction} {choice:?}");

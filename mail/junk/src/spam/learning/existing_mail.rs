@@ -4,15 +4,12 @@
 use crate::limits::spam::learning::{KEPT_AFTER, UNASKED_ACCOUNTS_PER_ROUND};
 use crate::spam::Learner;
 use mail_core::runner::Outcome;
+use model::AccountId;
 use model::directory::registry::{SPAM_UNLEARNED, SPAM_UNLEARNED_AFTER};
 use model::directory::view;
 use model::mailbox::row::seconds;
-use model::{AccountId, Feature};
 
 pub async fn round(learner: &Learner) -> Outcome {
-    if !learner.node.cluster.supports_stale(Feature::ExistingMail) {
-        return Ok(());
-    }
     let after = learner.node.context().stored_time(&SPAM_UNLEARNED_AFTER)?;
     if !learner.node.is_on() {
         if after != Some(0) {

@@ -17,14 +17,13 @@ use cluster::runtime::{blocking, sleep};
 use mail_core::accounts::Account;
 use mail_core::delegation::{Query, Target};
 use mail_core::ids;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
 use mail_mailbox::signals::state::{JUNK, NOT_JUNK};
 use model::directory::row::SettingValue;
 use model::directory::spam::{Label, Origin, Pool, Sample, learned, pools};
 use model::directory::{DirectoryCommand, registry, view};
 use model::limits::SPAM_SAMPLES_MAX;
-use model::{AccountId, BodyHash, Feature, Flags, FolderId, Read, ReadError};
+use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -141,9 +140,6 @@ impl Learner {
     /// # Errors
     /// When the directory accepts no writes.
     pub async fn request_learning(&self, account: AccountId) -> Result<(), ProposeError> {
-        if !supports(&self.node.cluster, Feature::ExistingMail).await? {
-            return Ok(());
-        }
         // The time only tells this request from an earlier one that the leader is working on.
         let now = self.node.clock.now();
         let (name, value) = (registry::SPAM_UNLEARNED.of(account), Some(SettingValue(now.to_string())));

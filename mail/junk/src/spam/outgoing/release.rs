@@ -10,7 +10,6 @@ use mail_core::hold_reason::HoldReason;
 use mail_core::ids;
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::reading::read_until;
-use mail_core::replication::rules::queue_removal;
 use mail_mailbox::submissions::SubmissionResults;
 use model::directory::view::NoTarget;
 use model::queue::row::QueueRow;
@@ -77,7 +76,7 @@ impl Holds {
         let (command, removal) = match mail {
             HeldMail::Send => (QueueCommand::Retry { message }, None),
             HeldMail::Discard => {
-                let command = queue_removal(&self.node.cluster, message).await.map_err(incomplete)?;
+                let command = QueueCommand::Discard { message };
                 (command, SubmissionResults::of_removal(&self.node.cluster, shard, message).await)
             }
         };

@@ -8,17 +8,16 @@ use crate::limits::sync::{REFERRER_WEIGHT, REFUSED_PLANS_MAX, REPLAN_WAIT};
 use crate::sources::Sources;
 use cluster::Cluster;
 use cluster::runtime::{blocking, sleep};
-use mail_api::admin::{AdminError, ErrorCode, Source};
+use mail_api::admin::{AdminError, Source};
 use mail_core::accounts::{Account, Proposer, renamed};
 use mail_core::directory::{Directory, claims, references};
 use mail_core::ids;
-use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_in_directory;
 use model::directory::DirectoryCommand;
 use model::directory::links::{self, Run};
 use model::directory::sync::{Linked, UserChange};
 use model::limits::SYNC_CHANGES_PER_ENTRY_MAX;
-use model::{Feature, Read, ReadError, Reply};
+use model::{Read, ReadError, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -60,11 +59,6 @@ impl Sources {
 
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
         self.catch_up().await?;
-        if !supports(&self.cluster, Feature::LoginSources).await.map_err(unavailable)? {
-            return Err(
-                AdminError::refused("login sources need all nodes to be upgraded").code(ErrorCode::UpgradeNeeded)
-            );
-        }
         let revision = self.directory.with_rows(links::revision).map_err(unavailable)?;
         Ok(Run { id: ids::operation(self.clock.now()), revision })
     }

@@ -13,7 +13,7 @@ use mail_logins::auth::api_tokens::{TokenRow as Row, all, made_by};
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
-use model::{AccountId, Feature, Read, ReadError, Refusal, Reply, UnixMillis};
+use model::{AccountId, Read, ReadError, Refusal, Reply, UnixMillis};
 use subtle::ConstantTimeEq;
 
 execute! { admin: Admin, caller: Caller;
@@ -97,7 +97,6 @@ async fn create(
     role: Role,
     seconds: u64,
 ) -> Result<[ApiTokenItem; 1], AdminError> {
-    admin.needs_format(Feature::Console, "creating API tokens").await?;
     check_name(&name)?;
     if !(1..=API_TOKEN_VALID_DAYS_MAX * 24 * 3600).contains(&seconds) {
         let reason = format!("a token must be valid for 1 second to {API_TOKEN_VALID_DAYS_MAX} days");

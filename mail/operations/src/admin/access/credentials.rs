@@ -9,9 +9,9 @@ use mail_api::execute;
 use mail_core::accounts::Account;
 use mail_core::time::rfc3339;
 use mail_logins::auth::passwords::{PAGE, app_password, otpauth, second_factor};
+use model::Refusal;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
-use model::{Feature, Refusal};
 use protocols_base::passkey::Passkey;
 
 /// The protocols that an app password can be for, as the password service names them.
@@ -41,7 +41,6 @@ execute! { admin: Admin;
 
 async fn changeable(admin: &Admin, name: &str) -> Result<Account, AdminError> {
     let owner = owner(admin, name)?;
-    admin.needs_format(Feature::AppPasswords, "using sessions and app passwords").await?;
     Ok(owner)
 }
 

@@ -17,7 +17,6 @@ execute! { admin: Admin;
         create(admin, &address, valid_seconds, keep_credentials).await
     },
     LinkRevoke { address } => {
-        admin.needs_format(Feature::PasswordLinks, "using password links").await?;
         let (account, _) = existing(admin, &address)?;
         admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await.map(drop)
     },
@@ -29,7 +28,6 @@ async fn create(
     valid_seconds: u64,
     keeps_credentials: bool,
 ) -> Result<LinkItem, AdminError> {
-    admin.needs_format(Feature::PasswordLinks, "using password links").await?;
     if keeps_credentials {
         admin.needs_format(Feature::EndingAccess, "using a password link that keeps credentials").await?;
     }

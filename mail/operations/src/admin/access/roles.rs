@@ -11,7 +11,7 @@ use mail_api::admin::{AddressChange, AdminError, Caller, Credential, Interface, 
 use mail_api::execute;
 use model::directory::{DirectoryCommand, roles};
 use model::limits::ROLE_DOMAINS_MAX;
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use std::collections::BTreeSet;
 
 /// Before a token's name in the name of its caller.
@@ -27,7 +27,6 @@ async fn set(
     name: &str,
     role: Option<Role>,
 ) -> Result<Option<AddressChange>, AdminError> {
-    admin.needs_format(Feature::Console, "changing roles").await?;
     let (account, before) = accounts::existing(admin, name)?;
     let role = role.map(|role| checked(admin, role)).transpose()?.map(|role| match role.name {
         RoleName::Admin => roles::Role::Admin,

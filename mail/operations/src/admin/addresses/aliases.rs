@@ -15,10 +15,10 @@ use mail_core::directory::{Directory, login_name};
 use mail_flow::recipients::Fanout;
 use model::directory::aliases::{self, Senders};
 use model::directory::registry::{self, SettingKey};
-use model::directory::{DirectoryCommand, domain_of, groups, rename, send_as, view};
-use model::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX, SEND_AS_PER_ACCOUNT_MAX};
+use model::directory::{DirectoryCommand, domain_of, rename, send_as, view};
+use model::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_MAX, SEND_AS_PER_ACCOUNT_MAX};
 use model::overlay::Overlay;
-use model::{Feature, Outcome, Read, ReadError, Refusal};
+use model::{Outcome, Read, ReadError, Refusal};
 use std::collections::BTreeMap;
 
 const ANYONE: &str = "anyone";
@@ -115,10 +115,6 @@ fn limits() -> AdminError {
 async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> Result<(), AdminError> {
     if targets.len() > ALIAS_TARGETS_MAX || targets.iter().map(String::len).sum::<usize>() > ALIAS_BYTES_MAX {
         return Err(limits().about(alias));
-    }
-    if targets.len() > ALIAS_TARGETS_BEFORE_FORMAT_18_MAX || targets.iter().any(|to| groups::of_target(to).is_some()) {
-        let change = format!("giving an alias a group or more than {ALIAS_TARGETS_BEFORE_FORMAT_18_MAX} targets");
-        admin.needs_format(Feature::Conformance, &change).await?;
     }
     let (address, routing) = (alias.to_owned(), admin.services.directory.routing());
     let expand = move |rows: &dyn Read| {
@@ -230,7 +226,6 @@ async fn change_members(
     typed: &[String],
     is_adding: bool,
 ) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::Lists, "changing single members of an alias").await?;
     let address = address(admin, alias)?;
     let present = members(admin, &address)?.ok_or_else(|| no_alias().about(alias))?;
     let (directory, listed, typed) = (admin.services.directory.clone(), present.clone(), typed.to_vec());
@@ -304,7 +299,6 @@ fn members(admin: &Admin, address: &str) -> Result<Option<Vec<String>>, AdminErr
 }
 
 async fn set_senders(admin: &Admin, alias: &str, typed: &[String]) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::Lists, "restricting who may write to an alias").await?;
     let (address, senders) = (address(admin, alias)?, parse_senders(typed).map_err(AdminError::refused)?);
     let old = admin.with_rows(|rows| aliases::senders(rows, &address))?;
     let replaced = if old.is_none() || old == senders { Vec::new() } else { words(old) };

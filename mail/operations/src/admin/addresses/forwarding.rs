@@ -15,14 +15,13 @@ use model::directory::forward::{self, Forward};
 use model::directory::masks::{self, State};
 use model::directory::view::{self, Target};
 use model::limits::FORWARD_TARGETS_MAX;
-use model::{AccountId, Feature, Read, ReadError, Refusal};
+use model::{AccountId, Read, ReadError, Refusal};
 
 execute! { admin: Admin;
     AccountForward { address, forward } => set(admin, &address, forward).await,
 }
 
 async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::Forwarding, "forwarding accounts").await?;
     let (account, row) = existing(admin, name)?;
     let targets = target_addresses(admin, new.as_ref().map_or(&[], |new| &new.targets))?;
     if targets.contains(&row.address) {

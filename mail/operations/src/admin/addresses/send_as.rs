@@ -24,10 +24,6 @@ execute! { admin: Admin;
 async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Result<(), AdminError> {
     let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::refused)?);
     let (account, _) = existing(admin, name)?;
-    admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
-    if add && grants.iter().any(|grant| grant == send_as::ANY) {
-        admin.needs_format(Feature::AnySender, "allowing any sender").await?;
-    }
     let listed = admin.read_directory(move |rows| send_as::grants(rows, account)).await?;
     let (present, absent): (Vec<_>, Vec<_>) = grants.iter().cloned().partition(|grant| listed.contains(grant));
     let have_left = !add && crate::admin::people::departures::have_left(admin, &account.0.to_string(), &absent)?;
@@ -70,7 +66,6 @@ async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<String, Admi
     let mode = match enforce {
         None => admin.with_rows(FromCheck::read)?,
         Some(enforce) => {
-            admin.needs_format(Feature::SendAs, "changing the mode of the From check").await?;
             let mode = if enforce { FromCheck::Enforce } else { FromCheck::Log };
             crate::admin::settings::set_row(admin, registry::FROM_CHECK, mode.as_str().to_owned()).await?;
             mode

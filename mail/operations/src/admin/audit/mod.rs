@@ -20,10 +20,9 @@ use mail_api::admin::{
 };
 use mail_core::ids;
 use mail_core::replication::audit::AuditScope;
-use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_through;
+use model::GroupId;
 use model::audit::{IdempotencyKey, Record, Row};
-use model::{Feature, GroupId};
 use std::sync::Arc;
 
 type Outcome = Result<AdminReply, AdminError>;
@@ -31,18 +30,9 @@ type Outcome = Result<AdminReply, AdminError>;
 /// `domain` is the only one that the command concerns.
 pub(super) async fn execute(admin: &Admin, caller: &Caller, command: AdminCommand, domain: Option<String>) -> Outcome {
     let effect = command.describe().effect;
-    if !supports_if_known(&admin.services.cluster, Feature::Audit).await {
-        // The node's log has these.
-        if caller.interface == Interface::CommandLine || effect.is_in(Place::Upgrade) {
-            return admin.run(caller, command).await;
-        }
-        admin.needs_format(Feature::Audit, "making changes over HTTP").await?;
-    }
     let record = new_record(admin, caller, &command, domain)?;
     let key = record.idempotency_key;
-    // Without subjects a record is still understood, and a cluster without a quorum could not confirm the format.
-    let subjects =
-        admin.services.cluster.supports_stale(Feature::AuditSubjects).then(|| subjects::of_command(&command));
+    let subjects = Some(subjects::of_command(&command));
     let first = match key {
         // Each attempt picks a shard anew, and only that of the first would refuse it.
         Some(key) if effect.is_in(Place::AnyShard) => log::with_key(admin, key, true).await?,

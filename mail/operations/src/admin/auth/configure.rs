@@ -14,12 +14,12 @@ use mail_api::admin::{
     AuthStep, LdapOptions, LdapPreset, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored,
 };
 use mail_logins::sources::{Steps, adoption, configured};
+use model::Read;
 use model::directory::links::{self, LinkKind};
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::limits::SETTING_BYTES_MAX;
-use model::{Feature, Read};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The configuration that a change is checked against.
@@ -31,7 +31,6 @@ struct Snapshot {
 
 impl Snapshot {
     async fn read(admin: &Admin) -> Result<Snapshot, AdminError> {
-        admin.needs_format(Feature::LoginSources, "using login sources").await?;
         let read = admin.read_directory(|rows| {
             let revision = view::setting(rows, &registry::AUTH_REVISION)?;
             Ok(Snapshot { revision, json: registry::AUTH_SOURCE.all(rows)?, sources: configured(rows)? })
@@ -125,10 +124,6 @@ async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Resul
     check_overlap(&source, &snapshot.sources)?;
     check_periods(&source)?;
     normalise_groups(&mut source)?;
-    if source.group_prefix.is_some() || source.merge_groups.is_some() {
-        // An earlier release would synchronise without them.
-        admin.needs_format(Feature::SourceGroups, "setting a group prefix or groups to merge").await?;
-    }
     let (client, steps) = (admin.services.sources.new_client(&source).map_err(AdminError::refused)?, Steps::default());
     if change.probe
         && let Err(error) = within_time_limit(&source, client.probe(&steps)).await

@@ -8,21 +8,6 @@ use crate::admin::survey::{Depth, Survey};
 use mail_api::admin::{AdminError, Attention, ClusterMap, ClusterNode, DiskSpace, NodeItem, Overview};
 use mail_core::health::bounded;
 use mail_core::health::fault_tolerance::{is_outdated, member_of};
-use serde::Serialize;
-
-/// What the console of a node before format 19 asks this one.
-#[derive(Serialize)]
-pub struct Machine {
-    disk: Option<DiskSpace>,
-    attention: Vec<Attention>,
-}
-
-impl Machine {
-    pub async fn local(admin: &Admin) -> Machine {
-        let findings = admin.services.local_node.findings().await;
-        Machine { disk: disk_space(admin), attention: findings.found.iter().map(Attention::from).collect() }
-    }
-}
 
 pub fn disk_space(admin: &Admin) -> Option<DiskSpace> {
     let status = admin.services.cluster.store().space();

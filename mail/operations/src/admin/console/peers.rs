@@ -1,6 +1,6 @@
 //! Asks other nodes for their part of a reply, and answers them. Questions and answers are JSON.
 
-use super::{overview, queue_search};
+use super::queue_search;
 use crate::admin::Admin;
 use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
@@ -9,7 +9,7 @@ use mail_api::admin::{AdminError, HistorySpan, QueueSearch};
 use mail_core::peer_messages::Query;
 use model::directory::row::NodeRow;
 use model::directory::view;
-use model::{Feature, GroupId, NodeId};
+use model::{GroupId, NodeId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -17,7 +17,6 @@ use std::collections::BTreeMap;
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Question {
-    Machine,
     Job(String),
     SyncJob(String),
     History(HistorySpan),
@@ -42,9 +41,9 @@ impl<'a> Peers<'a> {
         Ok(Peers { admin, nodes })
     }
 
-    /// `None` when the node does not answer in time, or runs an earlier release.
+    /// `None` when the node does not answer in time.
     pub async fn ask<T: DeserializeOwned>(&self, node: NodeId, question: &Question) -> Option<T> {
-        self.nodes.get(&node).filter(|row| Feature::Console.is_in(row.facts.format))?;
+        self.nodes.get(&node)?;
         let mut message = vec![Query::Console.tag()];
         serde_json::to_writer(&mut message, question).ok()?;
         let answer = self.admin.services.cluster.ask(node, message.into(), ANSWER_TIMEOUT).await;
@@ -70,7 +69,6 @@ impl Admin {
         Box::pin(async move {
             let question = serde_json::from_slice(message.get(1..).unwrap_or_default());
             let answer = match question.map_err(|error| error.to_string())? {
-                Question::Machine => serde_json::to_vec(&overview::Machine::local(self).await),
                 Question::Job(id) => serde_json::to_vec(&self.console.jobs.get(&id)),
                 Question::SyncJob(id) => serde_json::to_vec(&self.sync_jobs.get(&id)),
                 Question::History(span) => serde_json::to_vec(self.console.history.lock().ring(span)),

@@ -11,7 +11,7 @@ use mail_api::admin::{AddressChange, AdminError, Caller, ChangeReport, DomainIte
 use mail_api::execute;
 use model::directory::row::DomainRow;
 use model::directory::{DirectoryCommand, domain_aliases, domain_of, tenants, view};
-use model::{Feature, Read, ReadError, Refusal};
+use model::{Read, ReadError, Refusal};
 
 execute! { admin: Admin, caller: Caller;
     DomainAdd { name } => add(admin, &name).await,
@@ -145,7 +145,6 @@ async fn watched_alias(
 }
 
 async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::DomainAliases, "adding domain aliases").await?;
     let (domain, directory) = (existing_domain(admin, name)?, &admin.services.directory);
     let target = target.map(|target| existing_domain(admin, target)).transpose()?;
     let target_of = |domain: &str| directory.with_rows(|rows| domain_aliases::target(rows, domain)).map_err(unreadable);

@@ -16,7 +16,7 @@ use model::directory::{DirectoryCommand, tenants};
 use model::limits::MASKS_PER_ACCOUNT_MAX;
 use model::mailbox::sharing::{self, Acl, Grant, Rights};
 use model::mailbox::{row, view};
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols_imap::rights;
 use protocols_jmap::limits::jmap::MASK_TEXT_BYTES_MAX;
 
@@ -110,7 +110,6 @@ async fn list_masks(admin: &Admin, address: &str, from: usize) -> Result<Vec<Mas
 }
 
 async fn import_mask(admin: &Admin, address: &str, item: MaskItem) -> Result<bool, AdminError> {
-    admin.needs_format(Feature::Masks, "importing masked addresses").await?;
     let (account, row) = existing(admin, address)?;
     let (mask, note) = parse_mask(arguments::new_address(admin, &item.email)?, account, item)?;
 

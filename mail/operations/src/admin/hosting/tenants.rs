@@ -13,7 +13,7 @@ use model::directory::registry::{self, SettingKey};
 use model::directory::row::SettingValue;
 use model::directory::{DirectoryCommand, tenants};
 use model::limits::GROUP_NAME_BYTES_MAX;
-use model::{Feature, Read, ReadError, Refusal};
+use model::{Read, ReadError, Refusal};
 
 execute! { admin: Admin;
     DomainTenancy { domain } => show(admin, local_domain_name(admin.refreshed().await, &domain)?).await,
@@ -39,7 +39,6 @@ async fn set_tenant(admin: &Admin, typed: &str, tenant: Option<&str>) -> Result<
 
 async fn set_directory(admin: &Admin, typed: &str, is_on: bool) -> Result<Tenancy, AdminError> {
     let domain = local_domain_name(admin, typed)?;
-    admin.needs_format(Feature::Colleagues, "switching a domain's directory").await?;
     set(admin, registry::DOMAIN_HIDDEN.of(&domain), (!is_on).then(|| "yes".to_owned())).await?;
     show(admin, domain).await
 }
@@ -58,7 +57,6 @@ pub(in crate::admin) async fn capped(admin: &Admin, command: DirectoryCommand) -
 }
 
 async fn set(admin: &Admin, name: SettingKey, value: Option<String>) -> Result<(), AdminError> {
-    admin.needs_format(Feature::Tenants, "giving a domain a tenant or a cap").await?;
     admin.set_setting(name, value.map(SettingValue)).await?;
     admin.catch_up().await
 }

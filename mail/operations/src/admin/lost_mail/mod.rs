@@ -6,14 +6,13 @@
 
 mod row;
 
-use super::errors::{blocking, unavailable};
+use super::errors::blocking;
 use super::{Admin, queue};
 use cluster::runtime::blocking_with;
 use cluster::scrub::{BodySearch, SearchError};
 use mail_api::admin::{AdminError, LostPage, LostRemoval, QueueChange};
 use mail_api::execute;
-use mail_core::replication::format::active_format;
-use model::{BodyHash, Command, Feature, Reply, hex};
+use model::{BodyHash, Command, Reply, hex};
 use row::{LostRow, Removal};
 use std::collections::BTreeSet;
 
@@ -34,7 +33,6 @@ async fn list(admin: &Admin, after: Option<&str>) -> Result<LostPage, AdminError
 
 /// Works in rounds, because a search names only the first rows of a body. The last one clears the records of damage.
 async fn remove(admin: &Admin, bodies: &[String]) -> Result<LostRemoval, AdminError> {
-    admin.needs_format(Feature::FolderRetention, "removing lost mail").await?;
     let bodies = bodies.iter().map(|text| hash(text)).collect::<Result<BTreeSet<_>, _>>()?;
 
     let mut removed = 0;
@@ -94,8 +92,7 @@ async fn refuse_if_repairable(admin: &Admin, search: &BodySearch, rows: &[LostRo
 async fn remove_row(admin: &Admin, LostRow { shard, item, removal, .. }: LostRow) -> Result<bool, AdminError> {
     let is_removed = match removal {
         Removal::Mailbox(command) => {
-            let format = active_format(&admin.services.cluster, Feature::FolderRetention.since()).await;
-            let command = Command::mailbox(format.map_err(|error| unavailable(&error))?, Vec::new(), *command);
+            let command = Command::mailbox(admin.services.cluster.active_format_stale(), Vec::new(), *command);
             match admin.try_to_propose(shard, command).await? {
                 Reply::Expunged { uids, .. } => !uids.is_empty(),
                 Reply::Counted { messages } => messages > 0,

@@ -19,10 +19,10 @@ use mail_logins::auth::passwords::hashes::foreign::{self, Given};
 use mail_logins::auth::passwords::{Passwords, prepared, strength};
 use model::directory::caps::Room;
 use model::directory::import::NewAccount;
-use model::directory::row::{Credentials, NodeRow, NodeState};
+use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, access, domain_of, send_as, view};
 use model::limits::ALIASES_PER_IMPORTED_MAX;
-use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
+use model::{AccountId, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use protocols_base::sasl::Password;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -193,21 +193,10 @@ async fn checked(
             "one request can have at most {IMPORT_BATCH_ACCOUNTS_MAX} accounts and {IMPORT_BATCH_BYTES_MAX} bytes"
         )));
     }
-    admin.needs_format(Feature::AccountImport, "importing accounts").await?;
-    if items.iter().any(|item| item.disabled) {
-        admin.needs_format(Feature::DisabledAccounts, "importing disabled accounts").await?;
-    }
-    if items.iter().flat_map(|item| &item.send_as).any(|grant| grant == send_as::ANY) {
-        admin.needs_format(Feature::AnySender, "allowing any sender").await?;
-    }
-    if items.iter().any(|item| !item.send_as.is_empty()) {
-        admin.needs_format(Feature::SendAs, "importing send-as addresses").await?;
-    }
     let directory = &admin.services.directory;
     if !directory.catch_up().await {
         return Err(AdminError::unavailable("a majority of the nodes is unreachable"));
     }
-    let nodes = Vec::from_iter(directory.with_rows(|rows| view::nodes(rows)).map_err(unreadable)?.into_values());
     let addresses = items.iter().filter_map(|item| parse_new_address(&item.address).ok()).collect();
     let obstacles = reuse::obstacles(admin, caller, addresses).await?;
     let mut room = Room::default();
@@ -215,25 +204,16 @@ async fn checked(
         Err(reason) => Ok((ImportOutcome::Wrong(reason), None)),
         Ok(checked) => match obstacles.get(&checked.address) {
             Some(reason) => Ok((ImportOutcome::Wrong(reason.clone()), None)),
-            None => Ok((standing(directory, &nodes, &checked, &mut room)?, Some(checked))),
+            None => Ok((standing(directory, &checked, &mut room)?, Some(checked))),
         },
     };
     items.iter().map(outcome).collect::<Result<_, ReadError>>().map_err(unreadable)
 }
 
 /// What the directory says to an account that is to be made.
-fn standing(
-    directory: &Directory,
-    nodes: &[NodeRow],
-    new: &Checked,
-    room: &mut Room,
-) -> Result<ImportOutcome, ReadError> {
+fn standing(directory: &Directory, new: &Checked, room: &mut Room) -> Result<ImportOutcome, ReadError> {
     if directory.account(&new.address)?.is_some() {
         return Ok(ImportOutcome::AlreadyThere);
-    }
-    if let Some(node) = node_that_cannot_verify(nodes, new) {
-        let reason = format!("node {node} cannot verify this kind of hash; upgrade it and run the import again");
-        return Ok(ImportOutcome::Wrong(reason));
     }
     directory.with_rows(|rows| {
         if let Some(reason) = not_local(rows, &new.address)? {
@@ -257,14 +237,6 @@ fn standing(
 /// Stands in a file for the hash of an account without a local password.
 fn no_password() -> String {
     Credentials::external("").argon2
-}
-
-/// A hash is opaque in the stored format, so the release of a node decides and not the format of the cluster.
-fn node_that_cannot_verify<'a>(nodes: &'a [NodeRow], new: &Checked) -> Option<&'a str> {
-    let Secret::Hash(hash) = &new.secret else { return None };
-    let members = nodes.iter().filter(|node| node.state != NodeState::Removed).map(|node| &node.facts);
-    let mut others = members.filter(|facts| facts.version != env!("CARGO_PKG_VERSION"));
-    others.find(|facts| !foreign::is_verified_by(&facts.version, hash)).map(|facts| facts.name.as_str())
 }
 
 fn alias_obstacle(rows: &dyn Read, alias: &str, target: &str) -> Result<Option<String>, ReadError> {
@@ -471,20 +443,6 @@ mod tests {
         assert!(check_alone(&ImportItem { aliases, ..item(Some("secret-word"), None) }).is_err());
         assert!(check_alone(&ImportItem { name: "a\nb".into(), ..item(Some("secret-word"), None) }).is_err());
         assert!(!format!("{:?}", item(Some("secret-word"), Some("{PLAIN}secret-word"))).contains("secret-word"));
-    }
-
-    #[test]
-    fn a_hash_waits_until_every_node_can_verify_it() {
-        let obstacle = |version: &str, state, hash| {
-            let mut node = NodeRow { facts: Default::default(), state };
-            (node.facts.name, node.facts.version) = ("b".into(), version.into());
-            node_that_cannot_verify(&[node], &check_alone(&item(None, Some(hash))).unwrap()).map(str::to_owned)
-        };
-        let des = "{CRYPT}bQHLn4P3r3GPc";
-        assert_eq!(obstacle("0.2.0", NodeState::Draining, des), Some("b".into()));
-        assert_eq!(obstacle("0.2.0", NodeState::Removed, des), None);
-        assert_eq!(obstacle("0.10.0", NodeState::Active, des), None);
-        assert_eq!(obstacle("0.2.0", NodeState::Active, "{SSHA}1XLy9pJZ6jlWxSsFNi4DjewXw0Pq7gZ1"), None);
     }
 
     #[test]

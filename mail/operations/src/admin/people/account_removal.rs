@@ -12,7 +12,6 @@ use crate::limits::admin::LEFT_COUNTED_MAX;
 use mail_api::admin::{AdminError, Caller, Effects, ErrorCode, Note, RemovedAccount, command};
 use mail_api::execute;
 use mail_core::accounts::Account;
-use mail_core::replication::format::active_format;
 use mail_core::replication::rules::retains;
 use mail_logins::sources::former::{self, Bar, End};
 use mail_mailbox::upkeep::removed_accounts::remove_mailboxes;
@@ -21,7 +20,7 @@ use model::directory::links::{LinkKind, Standing};
 use model::directory::{DirectoryCommand, view};
 use model::mailbox::row;
 use model::txn::scan_prefix;
-use model::{AccountId, Feature, FolderId, GroupId, Read, ReadError, key};
+use model::{AccountId, FolderId, GroupId, Read, ReadError, key};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -67,8 +66,7 @@ async fn remove(
     steps.extend(api_tokens::removal_steps(admin, caller, account)?);
     let (address, shard) = (found.address, found.shard);
     let services = &admin.services;
-    let format = active_format(&services.cluster, Feature::Undelete.since()).await;
-    let is_retained = retains(&services.cluster, format.map_err(|error| crate::admin::errors::unavailable(&error))?);
+    let is_retained = retains(&services.cluster);
     let owner = Account { id: account, shard, address: address.clone() };
     let is_named = |holding: Holding| holding.decisions().removal == Removal::Named;
     let mut still_there = inventory::named(admin, &owner, is_named).await?;

@@ -28,7 +28,7 @@ use model::directory::row::{AccountRow, Credentials};
 use model::directory::{
     DirectoryCommand, access, forward, holders, last_login, registry, send_as, shared, undelete, view,
 };
-use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
+use model::{AccountId, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
 execute! { admin: Admin, caller: Caller;
@@ -143,7 +143,6 @@ async fn set_enabled(
     dry_run: bool,
 ) -> Result<ChangeReport, AdminError> {
     let address = address(admin, name)?;
-    admin.needs_format(Feature::DisabledAccounts, "disabling accounts").await?;
     // Disabling may be urgent, and does not wait for the account's shard.
     let subjects = if enabled { &[name][..] } else { &[] };
     let watch = Watch::begin(admin, caller, subjects, dry_run).await?;

@@ -12,7 +12,6 @@ use mail_api::admin::{
 use mail_api::execute;
 use mail_core::accounts::Account;
 use mail_flow::dav;
-use model::Feature;
 use model::mailbox::sharing::Grantee;
 use protocols_dav::{Collection, Error, Path, Rights, Service, Store, collection, sharing};
 
@@ -49,7 +48,6 @@ pub fn dav_service(kind: CollectionKind) -> Service {
 
 /// The account, whose collections of this kind are current.
 async fn open(admin: &Admin, address: &str, kind: CollectionKind) -> Result<Account, AdminError> {
-    admin.needs_format(Feature::Dav, "using calendars").await?;
     let owner = owner(admin, address)?;
     if kind == CollectionKind::AddressBook {
         dav::catch_up(&admin.services.mailboxes, &owner).boxed().await.map_err(from_dav)?;

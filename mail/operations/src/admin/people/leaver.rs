@@ -28,7 +28,7 @@ use model::directory::row::key;
 use model::directory::{DirectoryCommand, tenants};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::sharing::Rights;
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols_base::address::Address;
 use protocols_base::store::StoreError;
 use serde_json::Value;
@@ -81,7 +81,6 @@ pub(in crate::admin) async fn scheduled_mail_step(admin: &Admin, account: Accoun
 async fn leave(admin: &Admin, caller: &Caller, request: command::AccountLeave) -> Result<LeaveReport, AdminError> {
     let command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run } =
         request;
-    admin.needs_format(Feature::Console, "using account leave").await?;
     let (id, row) = existing(admin, &address)?;
     let owner = Account { id, shard: row.shard, address: row.address };
     let mut leaving = Leaving { admin, owner, report: LeaveReport { dry_run, ..LeaveReport::default() } };

@@ -21,7 +21,7 @@ use model::directory::quota::Quota;
 use model::directory::{DirectoryCommand, holders, rename, view};
 use model::limits::ACCOUNT_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
-use model::{AccountId, Feature, Read, ReadError, Refusal};
+use model::{AccountId, Read, ReadError, Refusal};
 
 execute! { admin: Admin, caller: Caller;
     AccountRename { old, new, end_archiving } => watched(admin, caller, (&old, &new), end_archiving, false).await,
@@ -61,7 +61,6 @@ pub(in crate::admin) async fn set_address(
     typed_old: &str,
     typed_new: &str,
 ) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::Rename, "renaming accounts").await?;
     check_single(typed_new)?;
     links::refuse_if_linked(admin, typed_old, "address")?;
     let (old, new) = (address(admin, typed_old)?, new_address(admin, typed_new)?);
@@ -136,7 +135,6 @@ async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<Note>, AdminEr
 }
 
 async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<AddressChange, AdminError> {
-    admin.needs_format(Feature::Rename, "changing display names").await?;
     check_display_name(name).map_err(AdminError::refused)?;
     let (account, _) = existing(admin, address)?;
     let command = DirectoryCommand::SetDisplayName { account, name: name.trim().to_owned() };

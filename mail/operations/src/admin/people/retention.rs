@@ -6,7 +6,6 @@ use crate::admin::errors::interrupted;
 use mail_api::admin::{AdminError, FolderRetention};
 use mail_api::execute;
 use mail_core::accounts::Account;
-use model::Feature;
 use model::mailbox::journal::Kind;
 use model::mailbox::name;
 use model::mailbox::view::FolderView;
@@ -26,7 +25,6 @@ async fn list(admin: &Admin, address: &str) -> Result<Vec<FolderRetention>, Admi
 }
 
 async fn set(admin: &Admin, address: &str, given: &str, days: Option<Days>) -> Result<FolderRetention, AdminError> {
-    admin.needs_format(Feature::FolderRetention, "setting the retention of folders").await?;
     if days.is_some_and(|days| days > RETENTION_DAYS_MAX) {
         return Err(AdminError::refused(format!("the retention can be {RETENTION_DAYS_MAX} days at most")));
     }

@@ -8,8 +8,8 @@ use chrono::DateTime;
 use mail_api::admin::{AdminError, Vacation};
 use mail_api::execute;
 use mail_core::time::rfc3339;
+use model::UnixMillis;
 use model::mailbox::journal::Kind;
-use model::{Feature, UnixMillis};
 use serde_json::{Value, json};
 
 execute! { admin: Admin;
@@ -22,7 +22,6 @@ pub(in crate::admin) async fn show(admin: &Admin, address: &str) -> Result<Vacat
 }
 
 async fn set(admin: &Admin, address: &str, new: Option<Vacation>) -> Result<Vacation, AdminError> {
-    admin.needs_format(Feature::Filing, "setting vacation replies").await?;
     let (object, now) = (object(admin, address)?, admin.services.clock.now());
     let changes = match new {
         Some(new) => checked(&merged(new, shown(&object.get().await?), now), now).map_err(AdminError::refused)?,

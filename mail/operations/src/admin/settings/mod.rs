@@ -3,7 +3,6 @@
 //!
 //! [`Nodes`] compares the overrides that the nodes have recorded.
 
-mod formats;
 mod name_notes;
 pub(super) mod plan;
 mod queued_mail;
@@ -14,13 +13,14 @@ use super::Admin;
 use super::errors::{explained, refusal_words, unavailable};
 use super::paging::fitting;
 use crate::limits::settings::CHANGE_ATTEMPTS_MAX;
+use mail_api::admin::SettingChange;
 use mail_api::admin::{
     AdminError, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit, SettingsOutcome,
     SettingsRevision,
 };
 use mail_api::execute;
+use mail_core::directory::routing::OauthClient;
 use mail_core::replication::audit::AuditScope;
-use mail_core::replication::format::supports;
 use mail_core::settings::overrides::Summary;
 use mail_core::settings::stored::{self, Stored};
 use mail_core::settings::{Definition, TABLE, Values};
@@ -45,12 +45,8 @@ pub async fn differing_settings(admin: &Admin) -> Result<Vec<String>, AdminError
     Ok(Nodes::read(admin).await?.differences(&admin.read_directory(Stored::read).await?))
 }
 
-/// Sets a setting that has a row and a command of its own, which also works before all nodes keep the history.
+/// Sets a setting that has a row and a command of its own.
 pub(super) async fn set_row(admin: &Admin, key: SettingKey, row: String) -> Result<(), AdminError> {
-    if !supports(&admin.services.cluster, Feature::SettingSwaps).await.map_err(|error| unavailable(&error))? {
-        let command = DirectoryCommand::SetSetting { name: key, value: Some(row.into()) };
-        return admin.change_directory(command).await.map(drop);
-    }
     let values = [(key.as_str().to_owned(), vec![stored::from_row(key.as_str(), row)])].into();
     change(admin, SettingsEdit { values, confirmed: true, ..SettingsEdit::default() }).await.map(drop)
 }
@@ -81,16 +77,13 @@ pub(super) async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> 
 }
 
 pub(super) async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, AdminError> {
-    if !edit.dry_run {
-        admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
-    }
-    if edit.values.get("spam-filter").is_some_and(|value| *value == ["true"]) {
-        admin.needs_format(Feature::SpamFilter, "switching the spam filter on").await?;
-    }
-    if edit.values.get("from-check").is_some_and(|value| *value == ["sender"]) {
-        admin.needs_format(Feature::OnBehalf, "setting from-check to sender").await?;
-    }
     store(admin, edit.confirmed, move |_| Ok(edit.clone())).await
+}
+
+/// The previous release cannot read the third line of such a login.
+fn adds_oauth_login(change: &SettingChange) -> bool {
+    let is_login = matches!(change.name.as_str(), "relay-login" | "route-login");
+    is_login && change.added.iter().any(|item| item.ends_with(&OauthClient::masked_login()))
 }
 
 /// As [`change`], for an edit that depends on the stored values. It is made anew for each attempt.
@@ -99,7 +92,6 @@ pub(super) async fn change_by(
     may_end_mail: bool,
     edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Clone + Send + 'static,
 ) -> Result<SettingsOutcome, AdminError> {
-    admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
     store(admin, may_end_mail, edit).await
 }
 
@@ -110,8 +102,8 @@ async fn store(
 ) -> Result<SettingsOutcome, AdminError> {
     for _ in 0..CHANGE_ATTEMPTS_MAX {
         let (outcome, swaps, change) = prepare(admin, edit.clone()).await?;
-        if let Some((feature, change)) = formats::latest_needed(&outcome.changes) {
-            admin.needs_format(feature, &change).await?;
+        if let Some(name) = outcome.changes.iter().find(|change| adds_oauth_login(change)).map(|change| &change.name) {
+            admin.needs_format(Feature::RelayOauth, &format!("using OAuth in {name}")).await?;
         }
         if swaps.is_empty() {
             return Ok(outcome);
@@ -219,5 +211,19 @@ impl Nodes {
         let default = Summary::of(setting, SettingSource::Default, &cluster.default_items(setting));
         let mut all = self.0.values().map(|overrides| overrides.get(setting.name).unwrap_or(&default));
         !own.is_same(&default, setting) && all.any(|other| !own.is_same(other, setting))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_login_with_oauth_needs_the_new_format() {
+        for (name, login) in [("relay-login", "ann\npw"), ("route-login", "a.test:25=ann\npw")] {
+            let needs = |item: &str| {
+                let added = vec![mail_core::settings::find(name).unwrap().masked(item)];
+                super::adds_oauth_login(&super::SettingChange { name: name.to_owned(), removed: Vec::new(), added })
+            };
+            assert_eq!([needs(login), needs(&format!("{login}\noauth a.test 1"))], [false, true]);
+        }
     }
 }

@@ -3,7 +3,7 @@
 use mail_api::admin::SettingChange;
 use mail_core::directory::routing::{Action, Hop, Pattern, Relay, Routing, Rule};
 use model::directory::view;
-use model::{Feature, Read, ReadError};
+use model::{Read, ReadError};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The notes on the rules that `changes` add. `routing` is the new table.
@@ -65,9 +65,6 @@ pub(in crate::admin) fn note(rows: &dyn Read, routing: &Routing, rule: &Rule) ->
             format!("split delivery is in force for {domain}: mail to addresses without an account or alias {fate}");
         if row.catch_all.is_some() {
             text += "; its catch-all no longer applies to them";
-        }
-        if !view::supports(rows, Feature::SickNodes)? {
-            text += "; this begins when all nodes are upgraded";
         }
         return Ok(Some(text));
     }

@@ -21,32 +21,28 @@ use mail_core::dns::Resolver;
 use mail_core::time::rfc3339;
 use mail_flow::digest::{Rescue, named_account, named_email};
 use mail_junk::spam::outgoing::{HeldAccount, HeldMail};
-use model::{AccountId, Feature};
+use model::AccountId;
 
 execute! { admin: Admin, caller: Caller;
     SpamStatus => status::report(admin.refreshed().await).await,
     SpamTest { message, account } => test(admin.refreshed().await, message, id(admin, account)?).await,
-    SpamLearnAccount { account } => samples::learn_account(upgraded(admin).await?, &account).await,
+    SpamLearnAccount { account } => samples::learn_account(admin, &account).await,
     SpamLearn { label, messages, account } => {
-        samples::learn(upgraded(admin).await?, label, messages, id(admin, account)?).await
+        samples::learn(admin, label, messages, id(admin, account)?).await
     },
-    SpamUnlearn { messages, account } => samples::unlearn(upgraded(admin).await?, messages, id(admin, account)?).await,
-    SpamForget { account } => samples::forget(upgraded(admin).await?, id(admin, account)?).await,
-    SpamSetEntry { scope, sender, list } => lists::set(upgraded(admin).await?, &scope, &sender, list).await,
+    SpamUnlearn { messages, account } => samples::unlearn(admin, messages, id(admin, account)?).await,
+    SpamForget { account } => samples::forget(admin, id(admin, account)?).await,
+    SpamSetEntry { scope, sender, list } => lists::set(admin, &scope, &sender, list).await,
     SpamLists { scope, cursor } => lists::page(admin.refreshed().await, caller, scope, cursor).await,
     SpamDnsLists => dns_lists::show(admin).await,
     SpamChooseDnsLists(choice) => dns_lists::choose(admin, choice).await,
     SpamTestDnsLists => dns_lists::test(admin.refreshed().await).await,
-    SpamRescue { account, message } => rescue(upgraded(admin).await?, &account, &message).await,
+    SpamRescue { account, message } => rescue(admin, &account, &message).await,
     SpamHeld => {
         let held = admin.refreshed().await.services.spam.holds.held_accounts();
         Ok(held.map_err(unreadable)?.iter().map(hold).collect())
     },
-    SpamRelease { account, discard } => release(upgraded(admin).await?, &account, discard).await,
-}
-
-async fn upgraded(admin: &Admin) -> Result<&Admin, AdminError> {
-    admin.needs_format(Feature::SpamFilter, "using the spam filter").await.map(|()| admin)
+    SpamRelease { account, discard } => release(admin, &account, discard).await,
 }
 
 fn id(admin: &Admin, name: Option<String>) -> Result<Option<AccountId>, AdminError> {

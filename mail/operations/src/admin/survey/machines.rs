@@ -11,7 +11,7 @@ use mail_core::peer_messages::Query;
 use model::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// As JSON. Before format 19, nodes know only `disk` and `certificates`.
+/// As JSON.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct Answer {

@@ -29,7 +29,7 @@ use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
 use model::mailbox::muting::mutes;
 use model::mailbox::{MailboxCommand, row, view};
-use model::{AccountId, Feature, Flags, FolderId, GroupId, Read, ReadError, Reply};
+use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply};
 use protocols_base::retention;
 use protocols_base::store::StoreError;
 use protocols_imap::store::FlagNames;
@@ -183,12 +183,6 @@ fn find_resources(
     findings: &mut Findings,
 ) -> Result<Resources> {
     let Some(saved) = &plan.last else { return Ok(Resources::default()) };
-    if !model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::Dav)? {
-        if model::mailbox::dav::used_bytes(&saved.rows, former)? > 0 {
-            findings.problems.add("events and vCards can be restored only when all nodes are upgraded".to_owned());
-        }
-        return Ok(Resources::default());
-    }
     match existing {
         Some(account) => Resources::find(saved, former, (&live.read(account.shard)?, account.id), findings),
         None => Resources::find(saved, former, (&saved.objects.repository.scratch(), former), findings),
@@ -271,9 +265,7 @@ fn restore_folders(plan: &Plan, live: &Live<'_>, account: &Account, had: &BTreeS
 fn prepare_folder(live: &Live<'_>, account: &Account, folder: &Folder, had: &BTreeSet<String>) -> Result<FolderId> {
     let id = ensure_folder(&live.read(account.shard)?, account.id, folder, |command| live.change(account, command))?;
     let change = retention::change(&live.read(account.shard)?, account.id, id, folder.retention)?;
-    if let Some(change) = change.filter(|_| folder.retention.is_some() && !had.contains(&folder.name))
-        && model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::FolderRetention)?
-    {
+    if let Some(change) = change.filter(|_| folder.retention.is_some() && !had.contains(&folder.name)) {
         live.wait(live.mailboxes.change_objects(account, Kind::RETENTION, vec![change]))?;
     }
     Ok(id)

@@ -23,7 +23,7 @@ use model::directory::{DirectoryCommand, domain_aliases};
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
-use model::{AccountId, Feature, GroupId, Imported, Read, Refusal, Reply};
+use model::{AccountId, GroupId, Imported, Read, Refusal, Reply};
 
 /// Creates a removed account again, with its name and without its role. Also returns its new password, unless its
 /// passwords were a login source's: whoever knew the old one may be why it was removed (I23).
@@ -112,9 +112,6 @@ pub fn restore_first_folders(
     account: &Account,
     findings: &mut Findings,
 ) -> Result<()> {
-    if !model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::ImportLeases)? {
-        return Ok(());
-    }
     let (current, mut after) = (live.read(account.shard)?, None::<Vec<u8>>);
     while let Some((id, row)) = object::objects(saved, former, Kind::FIRST_FOLDERS, after.as_deref(), 1)?.pop() {
         after = Some(id.clone());
@@ -138,9 +135,7 @@ pub fn restore_objects(
 ) -> Result<RestoredObjects> {
     let current = live.read(account.shard)?;
     let (mut restored, mut acting) = (RestoredObjects::default(), Vec::new());
-    let has_dav = model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::Dav)?;
-    let is_plain =
-        |kind: Kind| kind != Kind::FIRST_FOLDERS && !kind.is_resource() && (has_dav || kind != Kind::CALENDAR);
+    let is_plain = |kind: Kind| kind != Kind::FIRST_FOLDERS && !kind.is_resource();
     for (kind, name) in Kind::content().filter(|(kind, _)| is_plain(*kind)) {
         // Only one script may be active.
         let is_in_use = kind == Kind::SIEVE_SCRIPT && !object::objects(&current, account.id, kind, None, 1)?.is_empty();
@@ -149,7 +144,7 @@ pub fn restore_objects(
         while let Some((id, row)) = object::objects(saved, former, kind, after.as_deref(), 1)?.pop() {
             after = Some(id.clone());
             let has_vcard = kind == Kind::CONTACT_CARD && object::object(saved, former, Kind::VCARD, &id)?.is_some();
-            if (has_vcard && has_dav) || object::object(&current, account.id, kind, &id)?.is_some() {
+            if has_vcard || object::object(&current, account.id, kind, &id)?.is_some() {
                 continue;
             }
             if is_in_use {

@@ -6,7 +6,7 @@ use crate::backup::error::Result;
 use model::directory::DirectoryCommand;
 use model::directory::spam::{self, Listing, Sample, Scope, SpamCommand, StoredSample, Totals};
 use model::limits::SPAM_SAMPLES_PER_ENTRY_MAX;
-use model::{AccountId, Feature, GroupId, Read, Reply};
+use model::{AccountId, GroupId, Read, Reply};
 
 /// What the filter had of one account.
 #[derive(Default)]
@@ -47,10 +47,6 @@ impl SpamRows {
     pub fn restore(&self, live: &Live<'_>, account: AccountId, findings: &mut Findings) -> Result<()> {
         let present = live.read(GroupId::DIRECTORY)?;
         let commands = self.missing(&present, account)?;
-        if !commands.is_empty() && !model::directory::view::supports(&present, Feature::SpamFilter)? {
-            findings.notes.add("spam samples and listed senders not restored: upgrade all nodes first".to_owned());
-            return Ok(());
-        }
         let mut refused = 0;
         for command in commands {
             refused += u32::from(matches!(live.change_directory(DirectoryCommand::Spam(command))?, Reply::Refused(_)));

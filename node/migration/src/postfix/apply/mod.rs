@@ -207,12 +207,8 @@ impl Node {
             _ => Vec::new(),
         });
         let addresses = Vec::from_iter(addresses);
-        if !addresses.is_empty() {
-            for warning in inherited(&self.data, &addresses)? {
-                print_line(&format!("warning: {warning}"));
-            }
-            // It has been idle meanwhile.
-            self.client = Client::connect(&self.data)?;
+        for warning in inherited(&mut self.client, &addresses)? {
+            print_line(&format!("warning: {warning}"));
         }
         // One revision for a whole list. If that is refused, the items are tried singly, to name the wrong one.
         let is_made = is_dry_run || self.add_to_setting(&new).is_ok_and(|is_setting| is_setting);

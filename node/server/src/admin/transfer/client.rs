@@ -46,20 +46,11 @@ impl TransferClient {
     /// Also a refusal while one of those runs.
     pub fn open_for_import(data: &Path, address: &str) -> Result<TransferClient, ClientError> {
         let mut client = TransferClient::open(data, address)?;
-        let closed = [io::ErrorKind::UnexpectedEof, io::ErrorKind::ConnectionReset];
-        match client.call(&TransferRequest::Import) {
-            // A node of an earlier release closes the connection on a request that it cannot decode.
-            Err(ClientError::Broken(error)) if closed.contains(&error.kind()) => TransferClient::open(data, address),
-            begun => begun.map(|begun| TransferClient { begun, ..client }),
-        }
+        client.begun = client.call(&TransferRequest::Import)?;
+        Ok(client)
     }
 
-    /// Whether the import has a lease, and with it a record of first folders.
-    pub fn is_leased(&self) -> bool {
-        self.begun != TransferReply::Done
-    }
-
-    /// The next chunk of that record.
+    /// The next chunk of the import's record of first folders.
     ///
     /// # Errors
     /// As [`Self::call`].

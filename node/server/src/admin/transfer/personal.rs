@@ -9,7 +9,7 @@ use mail_flow::outbox::Outbox;
 use mail_flow::scripts::AccountScripts;
 use mail_mailbox::Mailboxes;
 use model::limits::OBJECT_BYTES_MAX;
-use model::{AccountId, Feature, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols_base::script_name::script_name;
 use protocols_base::store::StoreError;
 use protocols_imap::managesieve::{ScriptError, Scripts};
@@ -18,9 +18,7 @@ use protocols_jmap::limits::jmap::REQUEST_BYTES_MAX;
 use protocols_jmap::{Capability, Request, ids};
 use serde_json::{Map, Value, json};
 
-const METHODS: [&str; 4] = ["AddressBook/get", "ContactCard/set", "Identity/get", "Identity/set"];
-/// Available once all nodes know it, since the call may run on another one.
-const GET_MASKS: &str = "MaskedEmail/get";
+const METHODS: [&str; 5] = ["AddressBook/get", "ContactCard/set", "Identity/get", "Identity/set", "MaskedEmail/get"];
 
 pub async fn call(
     mailboxes: &Mailboxes,
@@ -29,14 +27,13 @@ pub async fn call(
     method: &str,
     arguments: &str,
 ) -> Result<TransferReply, AdminError> {
-    let is_for_masks = method == GET_MASKS && mailboxes.proposer().cluster.supports_stale(Feature::Masks);
-    if !is_for_masks && !METHODS.contains(&method) {
+    if !METHODS.contains(&method) {
         return Err(refused("this method is not available for imports"));
     }
     let mut arguments: Map<String, Value> = serde_json::from_str(arguments).map_err(refused)?;
     arguments.insert("accountId".to_owned(), json!(ids::account(owner.id)));
     let using = ["core", "mail", "submission", "contacts"].map(|name| format!("urn:ietf:params:jmap:{name}"));
-    let using = Vec::from_iter(using.into_iter().chain(is_for_masks.then(|| Capability::MaskedEmail.uri().to_owned())));
+    let using = Vec::from_iter(using.into_iter().chain([Capability::MaskedEmail.uri().to_owned()]));
     let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] }).to_string();
     let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
     let exchange = mail_access::jmap::exchange(mailboxes, owner, None, outbox, request).await.map_err(in_words)?;

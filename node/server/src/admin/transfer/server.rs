@@ -153,7 +153,7 @@ impl Session {
 
     async fn take_lease(&mut self) -> Result<(), LeaseError> {
         if self.lease.is_none() {
-            self.lease = self.mailboxes.lease_for_import(&self.owner).await?;
+            self.lease = Some(self.mailboxes.lease_for_import(&self.owner).await?);
             self.recorder =
                 self.lease.as_ref().map(|it| Recorder::new(self.mailboxes.clone(), self.owner.clone(), it.term()));
         }
@@ -166,7 +166,6 @@ impl Session {
 
     async fn begin_import(&mut self) -> Result<TransferReply, AdminError> {
         match self.take_lease().await {
-            Ok(()) if self.lease.is_none() => Ok(TransferReply::Done),
             Ok(()) => match supports(&self.mailboxes.proposer().cluster, Feature::ImportHistory).await {
                 Ok(true) => Ok(TransferReply::LeasedWithHistory),
                 Ok(false) => Ok(TransferReply::Leased),
@@ -448,12 +447,8 @@ impl Session {
             self.stored += other.settle().await?;
             self.filling = None;
         }
-        if !self.is_import {
-            // The command line of an earlier release does not ask for it.
-            self.take_lease().await.map_err(|_| StoreError::Unavailable)?;
-        }
+        let term = self.lease.as_ref().ok_or(StoreError::Cannot)?.term();
         self.is_import = true;
-        let term = self.term();
         let filling = self.filling.get_or_insert_with(|| {
             self.mailboxes.fill(&self.owner, folder).within(term).recording(self.recorder.clone().zip(key))
         });

@@ -23,7 +23,7 @@ pub enum Question {
     Messages(String),
     /// All events of messages with these ids, as JSON objects.
     Events(Vec<String>),
-    /// The events of the latest refusals of an address or host. Nodes up to release 0.4.0 answer with an error.
+    /// The events of the latest refusals of an address or host.
     Refusals(String),
 }
 

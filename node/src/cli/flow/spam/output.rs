@@ -10,10 +10,8 @@ use mail_api::admin::{
 use node_server::terminal::table;
 
 pub fn status(status: &SpamStatus) -> String {
-    let SpamStatus { threshold, samples_needed, spam_samples, ham_samples, digest, .. } = status;
-    // A node of an earlier release does not say what is lacking.
-    let spam = status.spam_lacking.unwrap_or(samples_needed.saturating_sub(*spam_samples));
-    let ham = status.ham_lacking.unwrap_or(samples_needed.saturating_sub(*ham_samples));
+    let SpamStatus { threshold, spam_samples, ham_samples, digest, .. } = status;
+    let (spam, ham) = (status.spam_lacking.unwrap_or(0), status.ham_lacking.unwrap_or(0));
     let silent = format!("needs {spam} more spam and {ham} more ham; until then only the built-in rules work");
     let mut text = format!("filter     {}\nthreshold  {threshold}\n", spam_filter(status.enabled));
     text += &format!("model      {}\n", if status.ready { "ready" } else { &silent });

@@ -121,11 +121,9 @@ impl Contacts<'_> {
         let mut open = |wanted| Target::open(self.node, CollectionKind::AddressBook, &wanted, self.report);
         if let Some(name) = &self.book_name {
             self.book = Some(open(Wanted::named(Some(name)))?);
-        } else if let Err(error) = open(Wanted::default())
-            // A shared default book is refused. Before CardDAV starts, none is shared.
-            && !error.to_string().contains(mail_flow::dav::NOT_STARTED)
-        {
-            return Err(error.into());
+        } else {
+            // A shared default book is refused.
+            open(Wanted::default())?;
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ mod rating;
 
 pub use crypt::Crypt;
 pub use digests::Function;
-pub use rating::{is_verified_by, weakness};
+pub use rating::weakness;
 
 use crate::limits::{
     FOREIGN_ARGON2_LANES_MAX, FOREIGN_ARGON2_MEMORY_KIB_MAX, FOREIGN_ARGON2_PASSES_MAX, FOREIGN_PBKDF2_ROUNDS_MAX,

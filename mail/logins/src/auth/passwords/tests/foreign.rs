@@ -1,6 +1,6 @@
 //! Hashes made by Dovecot's `doveadm pw`, `openssl passwd` and Python's hashlib, checked here.
 
-use crate::auth::passwords::hashes::foreign::{ForeignError, Given, given, is_verified_by, parse, weakness};
+use crate::auth::passwords::hashes::foreign::{ForeignError, Given, given, parse, weakness};
 use model::limits::PASSWORD_HASH_BYTES_MAX;
 use proptest::prelude::*;
 
@@ -106,7 +106,6 @@ fn each_notation_fits_its_password_and_no_other() {
         assert!(fits(SECRET.as_bytes(), &stored), "{hash}");
         assert!(!fits(b"Geheim-a 1", &stored), "{hash}");
         assert!(!fits(b"", &stored), "{hash}");
-        assert_eq!(is_verified_by("0.3.0", &stored), HASHES.contains(&hash), "{hash}");
         let is_unsalted = hash.starts_with("{SHA") && !hash.contains("-CRYPT");
         assert_eq!(weakness(&stored).is_some(), WEAK.contains(&hash) || is_unsalted, "{hash}");
     }

@@ -15,7 +15,7 @@ use model::directory::sync::{Linked, UserChange};
 use model::directory::withheld::Holder;
 use model::directory::{self, DirectoryCommand, view};
 use model::overlay::Overlay;
-use model::{AccountId, Feature, Outcome, Read, ReadError};
+use model::{AccountId, Outcome, Read, ReadError};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
@@ -37,8 +37,6 @@ impl Planner<'_> {
     /// Follows all steps, so that it needs no list of the reasons for which a user may not get an address.
     pub(super) fn withhold_addresses(&mut self) -> Result<(), ReadError> {
         let (users, mut withheld) = (self.users, BTreeMap::new());
-        // Before that format the queue cannot tell a copy that waits from one for the former holder.
-        let can_wait = view::supports(&self.rows, Feature::SickNodes)?;
         for user in users.by_id.values() {
             // No mail waits for a leaver.
             if self.bar(user)? == Some(Bar::Account) {
@@ -56,13 +54,12 @@ impl Planner<'_> {
                 if !is_misdirected || users.implausible.contains(address) {
                     continue;
                 }
-                withheld.extend(can_wait.then(|| (address.clone(), holder)));
+                withheld.insert(address.clone(), holder);
                 if holder != Holder::Nobody {
-                    let fate = match can_wait {
-                        true => "is deferred until its new user can have it",
-                        false => "reaches its former holder, and can be deferred only when all nodes are upgraded",
-                    };
-                    self.warn(Topic::SkippedUser, format!("{address}: its mail {fate}"));
+                    self.warn(
+                        Topic::SkippedUser,
+                        format!("{address}: its mail is deferred until its new user can have it"),
+                    );
                 }
             }
         }

@@ -14,7 +14,7 @@ use mail_api::execute;
 use mail_core::brand::{self, BrandRow, StoredLogo};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
-use model::{Feature, Refusal, Reply};
+use model::{Refusal, Reply};
 
 execute! { admin: Admin;
     BrandShow { domain } => show(admin, owner(admin.refreshed().await, domain)?).await,
@@ -34,7 +34,6 @@ async fn show(admin: &Admin, domain: Option<String>) -> Result<BrandItem, AdminE
 }
 
 async fn set(admin: &Admin, domain: Option<String>, change: &BrandChange) -> Result<BrandItem, AdminError> {
-    admin.needs_format(Feature::Brands, "setting a name, logo or colour").await?;
     let key = BrandRow::key(domain.as_deref());
 
     for _ in 0..CHANGE_ATTEMPTS_MAX {

@@ -31,7 +31,7 @@ use mail_core::units::count;
 use model::directory::rename::former_owner;
 use model::directory::{domain_aliases, masks, view};
 use model::overlay::Overlay;
-use model::{Feature, Read, ReadError, Reply};
+use model::{Read, ReadError, Reply};
 use plan::{Change, Rename};
 use std::sync::Arc;
 
@@ -40,7 +40,6 @@ execute! { admin: Admin, caller: Caller;
 }
 
 async fn run(admin: &Admin, caller: &Caller, typed: (&str, &str), dry_run: bool) -> Result<DomainRenamed, AdminError> {
-    admin.needs_format(Feature::DomainRename, "renaming domains").await?;
     let rename = Arc::new(parse(admin, typed)?);
     let own_routes = admin.services.settings.overrides().0.get(settings::ROUTE);
     let missing = own_routes.map(|(_, items)| settings::missing_archives(&rename, items)).unwrap_or_default();

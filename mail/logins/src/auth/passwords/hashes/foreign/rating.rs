@@ -1,7 +1,7 @@
-//! What an import must know about a valid hash: whether it is weak, and whether older nodes can verify it.
+//! Whether a valid hash is weak, which an import reports.
 
-use super::crypt::{Method, is_base64};
-use super::{Foreign, Function, parse, split};
+use super::crypt::Method;
+use super::{Foreign, Function, parse};
 
 /// Why the password of a hash in the stored notation is easy to recover, if it is.
 pub fn weakness(hash: &str) -> Option<&'static str> {
@@ -17,27 +17,6 @@ pub fn weakness(hash: &str) -> Option<&'static str> {
         Foreign::Digest { .. } | Foreign::DigestMd5(_) => Some(OBSOLETE),
         Foreign::Otp { .. } => Some("only 64 bits"),
         Foreign::Argon2(_) | Foreign::Pbkdf2 { .. } | Foreign::Scram { .. } => None,
-    }
-}
-
-/// Whether a node of this release verifies the hash. One that does not would reject the right password.
-pub fn is_verified_by(release: &str, hash: &str) -> bool {
-    if !matches!(release, "0.1.0" | "0.2.0" | "0.3.0") {
-        return true;
-    }
-    let (Ok((scheme, ..)), Ok(foreign)) = (split(hash), parse(hash)) else { return false };
-    match foreign {
-        Foreign::Argon2(value) => value.starts_with(&format!("${}$", scheme.to_ascii_lowercase())),
-        Foreign::Crypt(crypt) => match (scheme.as_str(), crypt.method) {
-            ("CRYPT" | "BLF-CRYPT", Method::Bcrypt) => true,
-            ("CRYPT" | "SHA512-CRYPT", Method::Sha512 { .. }) | ("CRYPT" | "SHA256-CRYPT", Method::Sha256 { .. }) => {
-                !crypt.salt.is_empty() && is_base64(&crypt.salt)
-            }
-            _ => false,
-        },
-        Foreign::Digest { function, .. } => is_sha(function),
-        Foreign::Pbkdf2 { .. } => true,
-        Foreign::DigestMd5(_) | Foreign::Scram { .. } | Foreign::Otp { .. } => false,
     }
 }
 

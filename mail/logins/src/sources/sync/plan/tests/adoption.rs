@@ -10,10 +10,10 @@ use model::directory::DirectoryCommand::{
 use model::directory::inventory::departure;
 use model::directory::recovery::FORMAT_COUNTER;
 use model::directory::row::key;
-use model::{AccountId, Feature, Txn};
+use model::{AccountId, Txn};
 
 fn upgrade(site: &mut Site) {
-    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::SickNodes.since()).to_be_bytes());
+    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FLOOR).to_be_bytes());
 }
 
 fn with_bob() -> Site {

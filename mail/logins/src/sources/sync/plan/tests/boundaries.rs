@@ -9,7 +9,7 @@ use model::directory::recovery::FORMAT_COUNTER;
 use model::directory::registry::{self, SettingKey};
 use model::directory::row::key;
 use model::directory::view;
-use model::{AccountId, Feature, Txn};
+use model::{AccountId, Txn};
 
 /// Each group is `NAME` or `NAME,PLACE`.
 fn member(local: &str, groups: &[&str]) -> User {
@@ -62,7 +62,7 @@ fn a_group_that_others_use_is_joined_only_on_request() {
     let (mut site, boss) = beside_a_firm();
     set(&mut site, registry::groups_of(boss).of("local"), "yes");
     set(&mut site, registry::shared_with_group("shared").of(boss), "yes");
-    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::Conformance.since()).to_be_bytes());
+    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FLOOR).to_be_bytes());
     site.run(SetAlias { address: "all@firm.example".into(), targets: vec!["group:listed".into()] });
     let names = ["board", "local", "shared", "listed", "free"];
     let joined = |site: &Site| names.map(|name| members(site, name).contains("ann"));
@@ -189,7 +189,7 @@ fn mail_waits_while_the_source_gives_its_address_to_a_user_who_cannot_have_it() 
         let mut site = Site::with(&[user("A", "ann")]);
         site.run(SetAlias { address: at("early"), targets: vec![at("ann")] });
         site.add_local("root", false);
-        site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::Tenants.since()).to_be_bytes());
+        site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FLOOR).to_be_bytes());
         let json = serde_json::to_string(&site.source).unwrap();
         set(&mut site, registry::AUTH_SOURCE.of("hr"), &json);
         set(&mut site, registry::DOMAIN_CAP.of("example.org"), "2 -");
@@ -219,7 +219,7 @@ fn no_listing_gives_a_withheld_address_back_to_its_former_holder() {
     // The new user is missing, and the former holder stays, is renamed again, or is renamed back.
     for local in ["berg", "lee", "ann"] {
         let mut site = Site::with(&[user("A", "ann")]);
-        site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::Tenants.since()).to_be_bytes());
+        site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FLOOR).to_be_bytes());
         let json = serde_json::to_string(&site.source).unwrap();
         set(&mut site, registry::AUTH_SOURCE.of("hr"), &json);
         set(&mut site, registry::DOMAIN_CAP.of("example.org"), "1 -");

@@ -10,12 +10,12 @@ use model::directory::row::{Credentials, key};
 use model::directory::settings::Swap;
 use model::directory::sync::UserChange;
 use model::directory::withheld::Holder;
-use model::{Feature, GroupId, Imported, Refusal, Reply, Txn};
+use model::{GroupId, Imported, Refusal, Reply, Txn};
 use std::collections::BTreeMap;
 
 fn site() -> Site {
     let mut site = Site::with(&[user("A", "ann")]);
-    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::SickNodes.since()).to_be_bytes());
+    site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FLOOR).to_be_bytes());
     let value = Some(serde_json::to_string(&site.source).unwrap().into());
     site.run(SetSetting { name: registry::AUTH_SOURCE.of("hr"), value });
     site
