@@ -67,8 +67,7 @@ export function caller(url, name, password = PASSWORD) {
     session ??= await (await fetch(`${url}/jmap/session`, { headers })).json();
     const accountId = session.primaryAccounts[USING[1]];
     const methodCalls = calls.map(([method, args], id) => [method, { accountId, ...args }, String(id)]);
-    const using = USING.filter((capability) => capability in session.capabilities);
-    const body = JSON.stringify({ using, methodCalls });
+    const body = JSON.stringify({ using: USING, methodCalls });
     const response = await (await fetch(`${url}/jmap/api`, { method: "POST", headers, body })).json();
     return response.methodResponses.map(([, result]) => result);
   };

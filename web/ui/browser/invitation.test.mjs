@@ -313,16 +313,16 @@ test("an attached message offers no step", LONG, async () => {
   assert.equal(await card.getByRole("button").count(), 0);
 });
 
-test("beside a node of an earlier release, an update asks before it is answered", LONG, async () => {
-  await refuse("CalendarEvent/inspect", "unknownMethod");
+test("if the calendar could not be checked, an update asks before it is answered", LONG, async () => {
+  await refuse("CalendarEvent/inspect", "serverFail");
   await receive("Invitation to lunch", "REQUEST", event("Lunch", 29, "12:00", ...FROM_BOB));
   await button("Accept").click();
   await button("Accept", { pressed: true }).waitFor();
   await receive("Another day", "REQUEST", event("Lunch", 30, "12:00", "SEQUENCE:1", ...FROM_BOB));
-  await card.getByRole("link", { name: "Show in calendar" }).waitFor();
+  await says("Your calendar could not be checked");
   await button("Accept", { pressed: false }).click();
-  await says(/^In your calendar: Lunch · .*29 Mar/);
-  await look("earlier-node");
+  await button("Update event and answer").waitFor();
+  await look("unchecked-update");
   await button("Update event and answer").click();
   await button("Accept", { pressed: true }).waitFor();
   assert.equal((await stored("Lunch"))[0].utcStart, time(30, "12:00"));

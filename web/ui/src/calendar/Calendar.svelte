@@ -5,7 +5,7 @@
   import { jmap } from "../jmap/client";
   import Button from "../ui/Button.svelte";
   import { preferences } from "../ui/preferences.svelte";
-  import { hasCalendars, isComposerComing } from "../views/onDemand";
+  import { isComposerComing } from "../views/onDemand";
   import { TYPING } from "../views/shortcuts";
   import { edit, newEvent, quickEvent, remove } from "./actions";
   import Agenda from "./Agenda.svelte";
@@ -97,7 +97,7 @@
 
 <div class="calendar">
   <Toolbar />
-  {#if hasFailed || !hasCalendars()}
+  {#if hasFailed}
     <p role="alert">{t("calendar.error.load")}<Button onclick={retry}>{t("ui.retry")}</Button></p>
   {:else if !text && (unexpanded.length > 0 || events.length >= OCCURRENCES_MAX)}
     <p role="status">

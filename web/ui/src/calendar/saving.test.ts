@@ -15,6 +15,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 const EVENT: CalendarEvent = {
   ...{ accountId: "A", id: "E1", baseEventId: "E", uid: "u", version: "1", calendarIds: { c: true } },
+  ...{ ownStatus: null, webLinks: [] },
   ...{ start: "2027-03-08T10:00:00", recurrenceId: "2027-03-08T10:00:00", timeZone: "Asia/Tokyo" },
   ...{ duration: "PT60M", utcStart: "2027-03-08T01:00:00Z", utcEnd: "2027-03-08T02:00:00Z" },
   ...{ title: "Choir", description: null, color: null, status: null, freeBusyStatus: null },

@@ -21,6 +21,7 @@ function occurrence(rule: RecurrenceRule, day: number): CalendarEvent {
   const start = `${addDays("2026-12-31", day)}T10:00:00`;
   return {
     ...{ accountId: "A", id: `E${day}`, baseEventId: "E", uid: "u", version: "1", calendarIds: { c: true } },
+    ...{ ownStatus: null, webLinks: [] },
     ...{ start, recurrenceId: start, timeZone: "UTC", utcStart: `${start}Z`, utcEnd: `${start}Z` },
     ...{ title: "Choir", description: null, color: null, status: null, freeBusyStatus: null, privacy: null },
     ...{ duration: "PT0S", showWithoutTime: false, mayEdit: true, isOrigin: true },

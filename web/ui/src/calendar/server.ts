@@ -46,18 +46,6 @@ export const DETAILS: Property[] = [
   "version",
 ];
 
-/** During a rolling upgrade, an older node may get the request, and refuses these. */
-const RECENT: Property[] = ["ownStatus", "webLinks", "firstOccurrence"];
-
-async function withProperties<T>(wanted: Property[], request: (properties: Property[]) => Promise<T>) {
-  try {
-    return await persist(() => request(wanted));
-  } catch (error) {
-    if (!(error instanceof JmapError && error.type === "invalidArguments")) throw error;
-    return persist(() => request(wanted.filter((name) => !RECENT.includes(name))));
-  }
-}
-
 /** One call of a calendar method in an account. Throws `JmapError`. */
 export function call<T>(accountId: Id, method: string, args: object, repeatable = false): Promise<T> {
   return jmap.call<T>(method, args, [CALENDARS], { account: accountId, repeatable });
@@ -150,9 +138,9 @@ export async function details({
   id: Id;
 }): Promise<CalendarEvent | undefined> {
   const args = { ids: [id], timeZone: displayZone() };
-  const { list } = await withProperties(
-    [...SUMMARY, ...DETAILS, "webLinks", "firstOccurrence"],
-    (properties) => call<{ list: CalendarEvent[] }>(accountId, "CalendarEvent/get", { ...args, properties }),
+  const properties: Property[] = [...SUMMARY, ...DETAILS, "webLinks", "firstOccurrence"];
+  const { list } = await persist(() =>
+    call<{ list: CalendarEvent[] }>(accountId, "CalendarEvent/get", { ...args, properties }),
   );
   return list.map((event) => ({ ...event, accountId })).at(0);
 }
@@ -184,17 +172,15 @@ async function find<More extends Property>(accountId: Id, query: object, more: M
   const ids = { resultOf: "query", name: "CalendarEvent/query", path: "/ids" };
   const found = new Map<Id, Event>();
   for (let position = 0; position < most;) {
-    const calls = (properties: Property[]): Invocation<object>[] => [
+    const calls: Invocation<object>[] = [
       [
         "CalendarEvent/query",
         { sort: [{ property: "start" }], ...query, timeZone, position, limit },
         "query",
       ],
-      ["CalendarEvent/get", { "#ids": ids, properties, timeZone }, "get"],
+      ["CalendarEvent/get", { "#ids": ids, properties: [...SUMMARY, ...more], timeZone }, "get"],
     ];
-    const responses = await withProperties([...SUMMARY, ...more], (properties) =>
-      batch(accountId, calls(properties)),
-    );
+    const responses = await persist(() => batch(accountId, calls));
     const page = responses[0][1] as { ids: Id[]; limit?: number; notExpanded?: Id[] };
     for (const event of (responses[1][1] as { list: Event[] }).list)
       found.set(event.id, {

@@ -19,10 +19,10 @@ export interface Calendar {
   isVisible: boolean;
   isDefault: boolean;
   myRights: Record<"mayReadFreeBusy" | "mayReadItems" | "mayWriteAll" | "mayShare" | "mayDelete", boolean>;
-  /** For new events. A node that lacks these three features leaves them out. */
-  defaultAlertsWithTime?: Record<string, Alert> | null;
-  defaultAlertsWithoutTime?: Record<string, Alert> | null;
-  subscription?: Subscription | null;
+  /** For new events. */
+  defaultAlertsWithTime: Record<string, Alert> | null;
+  defaultAlertsWithoutTime: Record<string, Alert> | null;
+  subscription: Subscription | null;
   /** These come only on request. */
   shareWith?: Record<string, ShareLevel> | null;
   publicUrl?: string | null;
@@ -101,8 +101,8 @@ export interface EventSummary {
   color: string | null;
   privacy: "public" | "private" | "secret" | null;
   mayEdit: boolean;
-  /** The user's answer as an attendee. An older node lacks it. */
-  ownStatus?: Answer | null;
+  /** The user's answer as an attendee. */
+  ownStatus: Answer | null;
   /** Of a series, on request. Its `start` may be a date that was deleted or moved. */
   firstOccurrence?: Pick<EventSummary, "start" | "duration" | "utcStart" | "utcEnd"> | null;
   /** The page adds it: a series with too many occurrences in the period, which the node lists once. */
@@ -121,8 +121,7 @@ export interface CalendarEvent extends EventSummary {
   recurrenceRules: RecurrenceRule[] | null;
   alerts: Record<string, Alert> | null;
   participants: Record<string, Participant> | null;
-  /** An older node lacks them. */
-  webLinks?: WebLink[];
+  webLinks: WebLink[];
   isOrigin: boolean;
   version: string;
 }

@@ -7,7 +7,7 @@ import { reachable } from "./reply";
 import type { Address, Identity, ReplyKind } from "./types";
 
 export type Original = Partial<Pick<Email, "from" | "sender" | "replyTo" | "to" | "cc" | "bcc">> & {
-  /** The envelope recipient; none for mail that was written here, or by a node of an earlier release. */
+  /** The envelope recipient; none for mail that was written here, or that an earlier release delivered. */
   deliveredTo?: string | null;
   "header:List-Post:asURLs"?: string[] | null;
 };

@@ -1,7 +1,6 @@
 // The users and lists of the own domain. The node is asked as the user types, and its answers add up to one list that
 // `suggest` filters, so a late answer does no harm.
 import { CONTACTS, jmap, type Id } from "../jmap/client";
-import { hasContacts } from "../views/onDemand";
 import { isSame } from "./address";
 import type { Person } from "./people";
 import type { Address } from "./types";
@@ -42,7 +41,7 @@ export function lookUpSoon(text: string): void {
   if (text.trim()) timer = setTimeout(() => void lookUp(text), PAUSE_MS);
 }
 
-/** Whether the node has answered. An older one lacks the method, and fields work without it. */
+/** Whether the node has answered. Fields work without its answer. */
 export function lookUp(typed: string): Promise<boolean> {
   const text = typed.trim().toLowerCase();
   const key = `${jmap.ownAccount} ${text}`;
@@ -54,7 +53,6 @@ export function lookUp(typed: string): Promise<boolean> {
 }
 
 async function ask(text: string): Promise<void> {
-  if (!hasContacts()) return;
   const user = jmap.ownAccount;
   const args = { text, limit: PER_QUERY_MAX };
   const options = { signal: AbortSignal.timeout(WAIT_MS_MAX) };

@@ -2,7 +2,6 @@ import { afterEach, expect, test, vi } from "vitest";
 import { jmap, JmapError } from "../jmap/client";
 import { colleagues, lookUp, withColleagues } from "./colleagues.svelte";
 
-vi.mock("../views/onDemand", () => ({ hasContacts: () => true }));
 afterEach(() => void vi.restoreAllMocks());
 
 const BOB = { name: "Bob Keller", email: "bob@example.org", kind: "individual" };
@@ -23,7 +22,7 @@ test("colleagues follow known people, lend them their names, and are not shown t
 
 test("a text is asked for again only after a failure", async () => {
   const call = vi.spyOn(jmap, "call");
-  call.mockRejectedValueOnce(new JmapError("unknownMethod")).mockResolvedValue({ list: [] });
+  call.mockRejectedValueOnce(new JmapError("serverFail")).mockResolvedValue({ list: [] });
   expect([await lookUp("kell"), await lookUp("kell"), await lookUp(" Kell")]).toEqual([false, true, true]);
   expect(call).toHaveBeenCalledTimes(2);
 });

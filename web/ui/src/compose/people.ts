@@ -6,7 +6,6 @@ import { readCards } from "../contacts/server";
 import { listOf, t } from "../text";
 import { fold } from "../text/foreign";
 import { showToast } from "../ui/toasts.svelte";
-import { hasContacts } from "../views/onDemand";
 import { account } from "./account";
 import { isSame, withQuotes } from "./address";
 import { participantsOf } from "./addressing";
@@ -112,22 +111,20 @@ async function load(sent: Id): Promise<People> {
     "#ids": { resultOf: query, name: "Email/query", path: "/ids" },
     properties,
   });
-  const cards = hasContacts()
-    ? readCards(["name", "emails", "organizations", "uid", "kind", "members", "keywords"])
-    : undefined;
+  const cards = readCards(["name", "emails", "organizations", "uid", "kind", "members", "keywords"]);
   const calls: Invocation<object>[] = [
     ["Email/query", { filter: { inMailbox: sent }, sort, limit: SENT_MAX }, "sent"],
     ["Email/get", get("sent", ["to", "cc", "bcc"]), "to"],
     ["Email/query", { filter: { notKeyword: "$junk" }, sort, limit: RECEIVED_MAX }, "received"],
     ["Email/get", get("received", ["from"]), "from"],
   ];
-  const contacts = cards?.then(
+  const contacts = cards.then(
     ({ list }) => list,
     () => [],
   );
   const responses = await jmap.own.batch(calls);
   const list = (id: string) => responses.find(([, , call]) => call === id)?.[1].list ?? [];
-  const book = (await contacts) ?? [];
+  const book = await contacts;
   const counted = count(list("to"), list("from"), fromCards(book));
   counted.list.push(...recipientGroups(book).map((group) => ({ ...group, email: "", weight: GROUP_WEIGHT })));
   counted.list.sort((one, other) => other.weight - one.weight);

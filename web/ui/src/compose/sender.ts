@@ -1,5 +1,5 @@
 // The sender of a message: an identity, or another address of the user that borrows from one.
-import { jmap, JmapError, type Id } from "../jmap/client";
+import { jmap, type Id } from "../jmap/client";
 import { askOwn, type OwnAddress } from "../mail/ownAddresses.svelte";
 import { isSame } from "./address";
 import { candidatesOf, isAnyMask, type Me, type Original } from "./addressing";
@@ -51,14 +51,16 @@ export async function getOriginals<T>(
   args: { ids: Id[]; properties: string[] },
   client: Pick<typeof jmap, "call"> = jmap,
 ): Promise<(T & Original)[]> {
-  const get = async (...more: string[]) => {
-    const addresses = ["from", "sender", "replyTo", "to", "cc", "bcc", "header:List-Post:asURLs"];
-    const properties = [...new Set([...args.properties, ...addresses, ...more])];
-    return (await client.call<{ list: (T & Original)[] }>("Email/get", { ...args, properties })).list;
-  };
-  return get("deliveredTo").catch((error: unknown) => {
-    // A node of an earlier release, beside which no masks exist.
-    if (error instanceof JmapError && error.type === "invalidArguments") return get();
-    throw error;
-  });
+  const addresses = [
+    "from",
+    "sender",
+    "replyTo",
+    "to",
+    "cc",
+    "bcc",
+    "header:List-Post:asURLs",
+    "deliveredTo",
+  ];
+  const properties = [...new Set([...args.properties, ...addresses])];
+  return (await client.call<{ list: (T & Original)[] }>("Email/get", { ...args, properties })).list;
 }

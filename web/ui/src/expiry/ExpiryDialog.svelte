@@ -17,7 +17,7 @@
 
   async function load() {
     const retention = await loadRetention(mailbox.id);
-    if (retention.maySet) form = formOf(retention.days);
+    form = formOf(retention.days);
     return retention;
   }
 
@@ -59,8 +59,6 @@
         {#if form.choice === "days" || (form.choice === "default" && defaultSeconds)}
           <p>{form.choice === "days" ? t("expiry.hint") : ""} {whatStays(mailbox.role)}</p>
         {/if}
-      {:else}
-        <p>{t("expiry.unavailable")}</p>
       {/if}
     {/snippet}
   </Loading>

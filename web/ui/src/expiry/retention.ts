@@ -9,7 +9,6 @@ export interface Retention {
   defaultSeconds: number | null;
   /** What applies now. */
   seconds: number | null;
-  maySet: boolean;
 }
 
 /** As last read, by folder. */
@@ -19,7 +18,7 @@ export const retentions = new SvelteMap<Id, Retention>();
 export const hasRetention = ({ role }: Pick<Mailbox, "role">): boolean =>
   !jmap.isShared && !["drafts", "scheduled", "snoozed", "templates"].includes(role ?? "");
 
-/** Throws if the folder is gone, or the node is of an earlier release. */
+/** Throws if the folder is gone. */
 export async function loadRetention(id: Id): Promise<Retention> {
   const { list } = await jmap.call<{ list: Retention[] }>("MailboxRetention/get", { ids: [id] });
   if (list.length === 0) throw new Error(`no folder ${id}`);

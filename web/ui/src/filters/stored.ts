@@ -51,7 +51,7 @@ export async function loadScript(): Promise<StoredScript> {
   if (!script) return { id: null, text: "", state };
   const response = await fetch(jmap.blobUrl(script.blobId, `${NAME}.sieve`, "application/sieve"));
   if (!response.ok) throw new JmapError("unreachable");
-  // A node of an earlier release does not know them.
+  // The script can be edited even if this call has failed.
   const known: SieveFailure[] = failures![1].list ?? [];
   const failure = known.find(({ id }) => id === script.id);
   return { id: script.id, text: await response.text(), isActive: script.isActive, state, failure };

@@ -9,7 +9,7 @@ export interface Person extends EmailAddress {
   status: string;
 }
 
-/** A node of an earlier release gives only frequency and interval. */
+/** An offline copy that an earlier release has stored may have only frequency and interval. */
 export interface Recurrence {
   frequency: string;
   interval: number;
@@ -34,7 +34,7 @@ export interface Exception extends Times {
   isCancelled: boolean;
 }
 
-/** The Email property `invitation`. A node of an earlier release leaves the optional fields out. */
+/** The Email property `invitation`. Offline copies of earlier releases lack the optional fields. */
 export interface Invitation extends Times {
   method: string;
   summary: string;

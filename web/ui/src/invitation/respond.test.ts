@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from "vitest";
-import { CALENDARS, jmap, JmapError, type EmailSummary, type Session } from "../jmap/client";
+import { jmap, JmapError, type EmailSummary, type Session } from "../jmap/client";
 import type { Invitation } from "./invitation";
 import { mailAnswer } from "./mailing";
 import { respond } from "./respond";
@@ -20,7 +20,7 @@ const mailedFrom = () => vi.mocked(mailAnswer).mock.calls.map(([{ from }]) => fr
 
 beforeEach(() => {
   vi.resetAllMocks();
-  const accounts = { "": { name: "ann@x.test", accountCapabilities: { [CALENDARS]: {} } } };
+  const accounts = { "": { name: "ann@x.test", accountCapabilities: {} } };
   jmap.session = { primaryAccounts: {}, accounts } as unknown as Session;
   own.mockResolvedValue({ list: [{ email: "shop@x.test", kind: "alias", maySend: true }] });
   vi.spyOn(jmap, "call").mockImplementation((method, args) => {
@@ -48,13 +48,11 @@ test("a message changes the stored event only on request", async () => {
   expect(mailedFrom()).toEqual([]);
 });
 
-test("the page mails the answer as a granted address, and beside a node of an earlier release", async () => {
-  answered.mockRejectedValue(new JmapError("unknownCapability"));
+test("the page mails the answer as a granted address", async () => {
   own.mockResolvedValueOnce({ list: [{ email: "shop@x.test", kind: "granted", maySend: true }] });
   await accept();
   expect(answered).not.toHaveBeenCalled();
-  await accept();
-  expect(mailedFrom()).toEqual(["shop@x.test", "shop@x.test"]);
+  expect(mailedFrom()).toEqual(["shop@x.test"]);
 });
 
 test("nothing is mailed while the outcome or the user's addresses are unknown", async () => {

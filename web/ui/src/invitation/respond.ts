@@ -14,7 +14,6 @@ import { mailAnswer, type Response } from "./mailing";
 import { responderOf, type Responder } from "./responder";
 import { usesCalendar } from "./schedule";
 import { t } from "./text";
-import { isUnsupported } from "./verdict";
 
 /** Throws if the node cannot tell: a guess could answer a mask's invitation from the real address. */
 async function decide(emailId: Id, invitation: Invitation, identities: Me["identities"]): Promise<Responder> {
@@ -44,26 +43,19 @@ export async function respond(
   if (isForeign(from)) throw new JmapError("foreignMask");
   const response = { email, invitation, answer, from };
   // An invitation to a granted address is in the calendar of its owner.
-  const isForCalendar = usesCalendar() && from.kind !== "granted";
-  if (!isForCalendar || !(await answerInCalendar(response, replace))) await mailAnswer(response, senders);
+  if (usesCalendar() && from.kind !== "granted") await answerInCalendar(response, replace);
+  else await mailAnswer(response, senders);
 }
 
-/** False if the node is of an earlier release, and has done nothing. */
-async function answerInCalendar({ email, answer, from }: Response, replace: boolean): Promise<boolean> {
+async function answerInCalendar({ email, answer, from }: Response, replace: boolean): Promise<void> {
   const args = {
     emailId: email.id,
     participationStatus: answer.toLowerCase(),
     email: from.email,
     ...(replace && { replace }),
   };
-  try {
-    // A repetition sends no second answer.
-    const sent = await call<{ email: string }>(jmap.ownAccount, "CalendarEvent/answer", args, true);
-    showToast(t("invitation.sentFrom", { address: sent.email }));
-  } catch (error) {
-    if (isUnsupported(error)) return false;
-    throw error;
-  }
+  // A repetition sends no second answer.
+  const sent = await call<{ email: string }>(jmap.ownAccount, "CalendarEvent/answer", args, true);
+  showToast(t("invitation.sentFrom", { address: sent.email }));
   await markAnswer(email, answer);
-  return true;
 }

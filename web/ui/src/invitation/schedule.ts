@@ -1,5 +1,5 @@
 // What the user's calendars have of an invitation: the node's verdict, the stored event, and the other events of its day.
-import { calendarAccounts, calendars } from "../calendar/calendars.svelte";
+import { calendars } from "../calendar/calendars.svelte";
 import { call, details, eventsBetween } from "../calendar/server";
 import type { CalendarEvent } from "../calendar/types";
 import { jmap, type Id } from "../jmap/client";
@@ -8,7 +8,7 @@ import type { Invitation } from "./invitation";
 import { inspect, type Verdict } from "./verdict";
 
 export interface Schedule {
-  /** None for an attached message, or from a node of an earlier release. */
+  /** None for an attached message. */
   verdict?: Verdict;
   /** The event as the calendar has it. */
   stored?: CalendarEvent;
@@ -16,7 +16,7 @@ export interface Schedule {
 }
 
 /** An invitation in a shared mail account is not the user's. */
-export const usesCalendar = (): boolean => !jmap.isShared && calendarAccounts().includes(jmap.ownAccount);
+export const usesCalendar = (): boolean => !jmap.isShared;
 
 /** `emailId` is `null` for an attached message. Throws `JmapError`. */
 export async function readSchedule(emailId: Id | null, invitation: Invitation): Promise<Schedule> {

@@ -1,6 +1,6 @@
 // The node compares a message with the user's calendar, and takes the step that is missing.
 import { call, persist } from "../calendar/server";
-import { jmap, JmapError, type Id } from "../jmap/client";
+import { jmap, type Id } from "../jmap/client";
 
 export type Standing = "absent" | "same" | "differs" | "newer" | "cancelled" | "other" | "unreadable";
 export type Step = "add" | "update" | "remove" | "record" | "reschedule";
@@ -23,18 +23,9 @@ export interface Choice {
   decline?: true;
 }
 
-/** Whether the node is of an earlier release, and has done nothing. */
-export const isUnsupported = (error: unknown): boolean =>
-  error instanceof JmapError && ["unknownCapability", "unknownMethod"].includes(error.type);
-
-/** `undefined` from a node of an earlier release. Throws `JmapError`. */
-export async function inspect(emailId: Id): Promise<Verdict | undefined> {
-  try {
-    return await persist(() => call<Verdict>(jmap.ownAccount, "CalendarEvent/inspect", { emailId }, true));
-  } catch (error) {
-    if (isUnsupported(error)) return undefined;
-    throw error;
-  }
+/** Throws `JmapError`. */
+export function inspect(emailId: Id): Promise<Verdict> {
+  return persist(() => call<Verdict>(jmap.ownAccount, "CalendarEvent/inspect", { emailId }, true));
 }
 
 /** A repetition changes nothing more. Throws `JmapError`. */

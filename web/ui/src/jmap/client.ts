@@ -16,9 +16,8 @@ const USING = [
   "urn:ietf:params:jmap:vacationresponse",
 ];
 
-/** RFC 9610. Nodes of earlier releases refuse requests that name it, so it is not in all of them. */
+/** RFC 9610. */
 export const CONTACTS = "urn:ietf:params:jmap:contacts";
-/** Likewise. */
 export const CALENDARS = "urn:ietf:params:jmap:calendars";
 
 /** The shared account that the URL names. Another account is another page load, so no state mixes two of them. */

@@ -21,7 +21,7 @@ export interface Snippet {
   emailId: Id;
   subject: string | null;
   preview: string | null;
-  /** Those that match, from AttachmentMatch/get; a node of an earlier release names none. */
+  /** Those that match, from AttachmentMatch/get. */
   attachments?: BodyPart[];
 }
 
@@ -172,14 +172,7 @@ export class MailList {
     }
     const responses = await jmap.batch(calls);
     const [name, result] = responses[0];
-    if (name === "error") {
-      // A node of an earlier release finds file names only among all words.
-      const older = JSON.stringify(filter).replaceAll('"attachmentName":', '"text":');
-      if (result.type !== "unsupportedFilter" || older === JSON.stringify(filter))
-        throw new JmapError(result.type, result.description);
-      this.source.filter = JSON.parse(older);
-      return this.#query(page);
-    }
+    if (name === "error") throw new JmapError(result.type, result.description);
     // Only a refresh replaces all rows that were read while it was so.
     this.isPending ||= Boolean(result.hasPendingDocuments);
     emails.trim(this.ids.slice(...this.#range).filter((id) => id !== undefined));

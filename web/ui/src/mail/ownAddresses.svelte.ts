@@ -1,5 +1,5 @@
 // The user's addresses: those that `me` stands for in lists and searches, and those that may send.
-import { jmap, JmapError } from "../jmap/client";
+import { jmap } from "../jmap/client";
 import { afterPaint } from "../ui/afterPaint";
 
 export interface OwnAddress {
@@ -80,13 +80,10 @@ export function ownAddresses(): string[] {
   return all.filter((address, place) => all.indexOf(address) === place);
 }
 
-/** Throws if the server cannot tell. A node of an earlier release knows only the account's address. */
+/** Throws if the server cannot tell. */
 export async function askOwn(candidates: string[]): Promise<Answer> {
   const args = { candidates: candidates.slice(0, CANDIDATES_MAX) };
-  const first = await jmap.call<Answer>("OwnAddress/get", args).catch((error: unknown): Answer => {
-    if (!(error instanceof JmapError && error.type === "unknownMethod")) throw error;
-    return { list: [{ email: jmap.session.username, kind: "account", maySend: true }], permitted: [] };
-  });
+  const first = await jmap.call<Answer>("OwnAddress/get", args);
   if (candidates.length <= CANDIDATES_MAX) return first;
   const rest = await askOwn(candidates.slice(CANDIDATES_MAX));
   const more = rest.list.filter(({ email }) => !first.list.some((own) => own.email === email));

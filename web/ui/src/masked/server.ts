@@ -26,9 +26,7 @@ export interface Masks {
   limit: number;
 }
 
-/** A node of an earlier release has none. */
 export async function loadMasks(): Promise<Masks> {
-  if (!(CAPABILITY in jmap.session.primaryAccounts)) return { list: [], limit: 0 };
   const { list, limit } = await jmap.call<Masks>("MaskedEmail/get", {}, [CAPABILITY]);
   return { list: [...list].sort((one, other) => other.createdAt.localeCompare(one.createdAt)), limit };
 }

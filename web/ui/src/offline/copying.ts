@@ -109,7 +109,7 @@ async function contentOf(email: FullEmail) {
   try {
     return hasStructuredParts(email) ? await readContent(email) : undefined;
   } catch (error) {
-    if (error instanceof JmapError && ["notFound", "invalidArguments"].includes(error.type)) return undefined;
+    if (error instanceof JmapError && error.type === "notFound") return undefined;
     throw error;
   }
 }

@@ -35,7 +35,7 @@ export function followDevice(): () => void {
   };
 }
 
-/** Fails where the certificate of the node is not trusted, and with the policy of a node of an earlier release. */
+/** Fails where the certificate of the node is not trusted. */
 async function register(): Promise<void> {
   const { trustedTypes } = window as { trustedTypes?: TrustedTypes };
   const policy = trustedTypes?.createPolicy("service-worker", { createScriptURL: () => PATH });

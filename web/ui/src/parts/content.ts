@@ -63,12 +63,7 @@ export async function readAttached(blobId: Id): Promise<FullEmail> {
 export async function withContent<T extends Email>(email: T, maxBodyValueBytes: number): Promise<T> {
   const fetch = { fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes };
   const unpacked = unpackedBlob(email);
-  // A node of an earlier release does not unpack; the container then goes along as a file.
-  const packed = (error: unknown) => {
-    if (!(error instanceof JmapError && error.type === "notFound")) throw error;
-    return {};
-  };
-  const body = unpacked ? await parse<Body>(unpacked, { ...fetch, properties: OF_BODY }).catch(packed) : {};
+  const body = unpacked ? await parse<Body>(unpacked, { ...fetch, properties: OF_BODY }) : {};
   const opened = { ...email, ...body };
   return { ...opened, bodyValues: withoutArmor(opened).bodyValues };
 }

@@ -19,7 +19,7 @@
   import { closeOnBack } from "../ui/back";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
-  import { compose, hasContacts } from "../views/onDemand";
+  import { compose } from "../views/onDemand";
   import RecentMail from "./RecentMail.svelte";
 
   let { person, anchor, close }: { person: EmailAddress; anchor: HTMLElement; close: () => void } = $props();
@@ -48,7 +48,7 @@
   onMount(() => {
     dialog.showModal();
     // If this fails, adding is offered: it looks again.
-    if (hasAddress && hasContacts()) findContact().catch(() => (contact = null));
+    if (hasAddress) findContact().catch(() => (contact = null));
     const sizes = new ResizeObserver(place);
     [dialog, document.body].forEach((element) => sizes.observe(element));
     return () => sizes.disconnect();

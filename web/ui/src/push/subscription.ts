@@ -17,7 +17,7 @@ export interface Device {
 }
 
 export const DEVICE_PATH = "/push/device";
-/** `InboxOnly` spares the browser pushes about drafts, sent mail and junk. Earlier releases ignore it. */
+/** `InboxOnly` spares the browser pushes about drafts, sent mail and junk. */
 const TYPES = ["EmailDelivery", "InboxOnly"];
 /** The server sends its verification code once; after this time it counts as lost. */
 export const VERIFICATION_MS_MAX = 60_000;

@@ -34,7 +34,7 @@
       </Rows>
     </Group>
     <OpeningList />
-    {#if account.passkeys}<Passkeys passkeys={account.passkeys} />{/if}
+    <Passkeys passkeys={account.passkeys} />
     <AppPasswords passwords={account.appPasswords} />
     <Group title={t("programs.programs")} hint={t("programs.pointer")}>
       <Button onclick={() => go({ kind: "settings", section: "connect" })}>{t("programs.title")}</Button>

@@ -23,15 +23,9 @@ export interface DeletedPage {
   next: string | null;
 }
 
-/** Nodes of earlier releases refuse a kind. */
-const named = (kind: Kind) => (kind === "mail" ? undefined : kind);
-
 /** A page of what was deleted since a time in milliseconds, the latest first. */
 export const listDeleted = (kind: Kind, since: number, cursor: string | null) =>
-  ask<DeletedPage>(
-    "GET",
-    `/deleted?since=${since}${named(kind) ? `&kind=${kind}` : ""}${cursor ? `&cursor=${cursor}` : ""}`,
-  );
+  ask<DeletedPage>("GET", `/deleted?since=${since}&kind=${kind}${cursor ? `&cursor=${cursor}` : ""}`);
 
 /** Recovers page after page. Returns how many items are back, and why the others are not. */
 export async function recover(kind: Kind, selection: { since: number } | { ids: string[] }) {
@@ -40,11 +34,7 @@ export async function recover(kind: Kind, selection: { since: number } | { ids: 
   let isPartial = false;
   let cursor: string | null = null;
   do {
-    const answer: Answer<DeletedPage> = await ask("POST", "/deleted", {
-      ...selection,
-      kind: named(kind),
-      cursor,
-    });
+    const answer: Answer<DeletedPage> = await ask("POST", "/deleted", { ...selection, kind, cursor });
     if (answer.failure !== null) return { count, skipped, isPartial, failure: answer.failure };
     count += answer.value.count;
     skipped += answer.value.skipped ?? 0;

@@ -33,8 +33,7 @@ export interface Owner {
   secondFactor: boolean;
   sessions: Session[];
   appPasswords: AppPassword[];
-  /** Nodes of earlier releases have none. */
-  passkeys?: Passkey[];
+  passkeys: Passkey[];
 }
 
 export interface NewSecret {

@@ -41,7 +41,7 @@ export function explain(error: string): string {
   );
 }
 
-/** Nodes of earlier releases offer nothing. */
+/** No providers if the request fails. */
 export async function loadOffer(): Promise<Offer> {
   const response = await fetch("/login/sso").catch(() => null);
   return { providers: [], ...(await response?.json().catch(() => null)) };

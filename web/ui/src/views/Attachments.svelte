@@ -10,7 +10,6 @@
   import { fileName, fileUrl } from "../parts/files";
   import { fileSize, t } from "../text";
   import Button from "../ui/Button.svelte";
-  import { hasContacts } from "./onDemand";
 
   let { email, attachments }: { email: FullEmail; attachments: BodyPart[] } = $props();
   /** A message may have thousands; the rest is listed on request. */
@@ -25,7 +24,7 @@
   );
 
   const isCard = ({ type, name }: BodyPart) =>
-    (/vcard$|^text\/directory$/.test(type) || /\.vcf$/i.test(name ?? "")) && hasContacts();
+    /vcard$|^text\/directory$/.test(type) || /\.vcf$/i.test(name ?? "");
 
   function view(event: MouseEvent, part: BodyPart) {
     if (!(viewedType(part) ?? isCard(part)) || event.ctrlKey || event.metaKey || event.shiftKey) return;

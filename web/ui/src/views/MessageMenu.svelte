@@ -26,14 +26,7 @@
   import IconButton from "../ui/IconButton.svelte";
   import Menu from "../ui/Menu.svelte";
   import { openDialog } from "./dialogs.svelte";
-  import {
-    addToContacts,
-    compose,
-    forwardAsAttachment,
-    hasContacts,
-    loadMuting,
-    type ComposeIntent,
-  } from "./onDemand";
+  import { addToContacts, compose, forwardAsAttachment, loadMuting, type ComposeIntent } from "./onDemand";
 
   let { email }: { email: FullEmail } = $props();
   const reply = (kind: ComposeIntent["kind"]) => () => void compose({ kind, email: email.id });
@@ -68,7 +61,7 @@
       run: () => void forwardAsAttachment([email]),
     },
     { label: t("action.editAsNew"), icon: PenLine, run: reply("asNew") },
-    ...(sender && !isMe(sender) && hasContacts()
+    ...(sender && !isMe(sender)
       ? [{ label: t("contacts.add"), icon: UserPlus, run: () => void addToContacts(sender), separated: true }]
       : []),
     ...(sender && !isMe(sender) && !jmap.isShared

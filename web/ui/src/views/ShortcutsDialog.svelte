@@ -5,7 +5,6 @@
   import type { Key } from "../text";
   import Dialog from "../ui/Dialog.svelte";
   import { closeDialog } from "./dialogs.svelte";
-  import { hasCalendars } from "./onDemand";
   import { SHORTCUTS, type Shortcut } from "./shortcuts";
 
   const GROUPS: [Shortcut["group"], Key][] = [
@@ -35,17 +34,15 @@
         </dl>
       </section>
     {/each}
-    {#if hasCalendars()}
-      <section>
-        <h3>{t("nav.calendar")}</h3>
-        <dl>
-          {#each Object.entries(KEYS) as [key, label] (key)}
-            <dt><kbd>{SYMBOLS[key] ?? key}</kbd></dt>
-            <dd>{t(label)}</dd>
-          {/each}
-        </dl>
-      </section>
-    {/if}
+    <section>
+      <h3>{t("nav.calendar")}</h3>
+      <dl>
+        {#each Object.entries(KEYS) as [key, label] (key)}
+          <dt><kbd>{SYMBOLS[key] ?? key}</kbd></dt>
+          <dd>{t(label)}</dd>
+        {/each}
+      </dl>
+    </section>
   </div>
 </Dialog>
 

@@ -5,7 +5,6 @@
   import Mail from "@lucide/svelte/icons/mail";
   import { formatRoute, isMail, route } from "../mail/route.svelte";
   import { t } from "../text";
-  import { hasCalendars, hasContacts } from "./onDemand";
 
   const here = $derived(route());
   const current = $derived(isMail(here) || here.kind === "scheduled" ? "mail" : here.kind);
@@ -26,8 +25,8 @@
 <!-- No <nav>: the round buttons of the list and the calendar take that for the sidebar. -->
 <div role="navigation" aria-label={t("layout.apps")}>
   {@render link("mail", t("nav.mail"), Mail, "#/mail/inbox")}
-  {#if hasCalendars()}{@render link("calendar", t("nav.calendar"), CalendarDays, "#/calendar")}{/if}
-  {#if hasContacts()}{@render link("contacts", t("nav.contacts"), BookUser, "#/contacts")}{/if}
+  {@render link("calendar", t("nav.calendar"), CalendarDays, "#/calendar")}
+  {@render link("contacts", t("nav.contacts"), BookUser, "#/contacts")}
 </div>
 
 <style>

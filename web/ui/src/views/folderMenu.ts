@@ -47,6 +47,5 @@ export function folderMenu(mailbox: Mailbox): MenuItem[] {
         run: () => openDialog({ kind: "deleteFolder", mailbox }),
       },
   ];
-  // A node of an earlier release omits `mayShare`.
   return items.filter((item) => typeof item === "object");
 }

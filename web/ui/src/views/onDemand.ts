@@ -2,7 +2,7 @@
 import { tick } from "svelte";
 import { copies } from "../compose/local";
 import type { Intent } from "../compose/start";
-import { CALENDARS, CONTACTS, jmap } from "../jmap/client";
+import { jmap } from "../jmap/client";
 import type { EmailAddress, Id } from "../jmap/types";
 import type { Scheduled } from "../mail/scheduled.svelte";
 
@@ -76,22 +76,16 @@ export async function recoverMessages(): Promise<void> {
   void (await composer()).recoverComposers();
 }
 
-/** Whether the node has contacts; one of an earlier release has none. */
-export const hasContacts = () => CONTACTS in jmap.session.capabilities;
-
 export const loadContacts = async () => (await contacts()).default;
 
 export async function addToContacts(person: EmailAddress): Promise<void> {
   await (await contacts()).addPerson(person);
 }
 
-export const hasCalendars = () => CALENDARS in jmap.session.capabilities;
-
 export const loadCalendar = () => import("../calendar");
 
-/** Nothing without calendars, or offline: the user has not asked for it. */
+/** Nothing offline: the user has not asked for it. */
 export async function loadReminders() {
-  if (!hasCalendars()) return undefined;
   return (await import("../calendar/reminders/Reminders.svelte").catch(() => undefined))?.default;
 }
 

@@ -10,14 +10,7 @@ import { print } from "../reading/printing.svelte";
 import { preferences } from "../ui/preferences.svelte";
 import { deleteTargets } from "./deleting";
 import { dialogs, openDialog } from "./dialogs.svelte";
-import {
-  compose,
-  hasCalendars,
-  isComposerComing,
-  typeAhead,
-  loadMuting,
-  type ComposeIntent,
-} from "./onDemand";
+import { compose, isComposerComing, typeAhead, loadMuting, type ComposeIntent } from "./onDemand";
 
 export interface Shortcut {
   /** Keys that do the same; two letters with a space are pressed one after the other. */
@@ -124,7 +117,7 @@ export const SHORTCUTS: Shortcut[] = [
     label: "nav.calendar",
     group: "go",
     isGeneral: true,
-    run: () => hasCalendars() && go({ kind: "calendar" }),
+    run: () => go({ kind: "calendar" }),
   },
   { keys: ["g c"], label: "nav.contacts", group: "go", isGeneral: true, run: () => go({ kind: "contacts" }) },
 ];

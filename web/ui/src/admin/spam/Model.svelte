@@ -17,11 +17,7 @@
 
   let { status }: { status: Schema["SpamStatus"] } = $props();
   const counts = $derived({ spam: status.spam_samples, ham: status.ham_samples });
-  /** A node of an earlier release does not say it. */
-  const lacking = $derived({
-    spam: status.spam_lacking ?? Math.max(0, status.samples_needed - counts.spam),
-    ham: status.ham_lacking ?? Math.max(0, status.samples_needed - counts.ham),
-  });
+  const lacking = $derived({ spam: status.spam_lacking!, ham: status.ham_lacking! });
   const origins = $derived(status.origins.filter(({ spam, ham }) => spam + ham > 0));
   let isLearning = $state(false);
   let address = $state("");

@@ -4,7 +4,6 @@ import { cardName } from "../../contacts/card";
 import { birthday, dateParts } from "../../contacts/form";
 import { jmap, type Id } from "../../jmap/client";
 import { preferences } from "../../ui/preferences.svelte";
-import { hasContacts } from "../../views/onDemand";
 import { t } from "../manage/text";
 import type { Day } from "../types";
 import { anniversaries } from "./dates";
@@ -21,7 +20,7 @@ const book = new Book(["name", "nicknames", "organizations", "emails", "annivers
 const people = $derived(book.cards.filter((card) => birthday(card)));
 let isFollowed = false;
 
-export const showsBirthdays = (): boolean => hasContacts() && !preferences.hidesBirthdays;
+export const showsBirthdays = (): boolean => !preferences.hidesBirthdays;
 
 /** From `start` up to but not including `end`. Reactive: the first call starts to read the cards. */
 export function birthdaysBetween(start: Day, end: Day): Birthday[] {

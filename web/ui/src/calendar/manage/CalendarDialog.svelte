@@ -42,10 +42,7 @@
   let { name, color, withTime, withoutTime } = $state(structuredClone(before));
   const mayMail = $derived(!calendar || isOwn(calendar));
   let url = $state("");
-  const hasReminders = $derived(
-    (calendar ? calendar.myRights.mayWriteAll : !subscribes) &&
-      (calendar ?? calendars.list.at(0))?.defaultAlertsWithTime !== undefined,
-  );
+  const hasReminders = $derived(calendar ? calendar.myRights.mayWriteAll : !subscribes);
   let davUrl = $state<string>();
 
   function unusedColor(): string {

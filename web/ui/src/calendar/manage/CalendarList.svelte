@@ -17,7 +17,6 @@
   import type { MenuItem } from "../../ui/Menu.svelte";
   import { setPreferences } from "../../ui/preferences.svelte";
   import NavHeading from "../../views/NavHeading.svelte";
-  import { hasContacts } from "../../views/onDemand";
   import { BIRTHDAY_COLOR, showsBirthdays } from "../birthdays/birthdays.svelte";
   import { calendars, colorOf } from "../calendars.svelte";
   import type { Calendar } from "../types";
@@ -40,7 +39,6 @@
     ...new Set(calendars.list.filter((one) => !isOwn(one)).map((one) => one.accountId)),
   ]);
 
-  const maySubscribe = $derived(calendars.list.some(({ subscription }) => subscription !== undefined));
   /** Removing it deletes nothing that the user has written. */
   const isForeign = (calendar: Calendar) => !isOwn(calendar) || Boolean(calendar.subscription);
 
@@ -104,25 +102,21 @@
 <NavHeading title={t("calendars.mine")} label={t("calendars.new")} add={() => (open = { kind: "new" })} />
 <ul aria-label={t("calendars.mine")}>
   {@render rows(jmap.ownAccount)}
-  {#if hasContacts()}
-    <CalendarRow
-      name={t("birthdays.name")}
-      color={BIRTHDAY_COLOR}
-      isShown={showsBirthdays()}
-      show={(isShown) => setPreferences({ hidesBirthdays: !isShown })}
-    />
-  {/if}
+  <CalendarRow
+    name={t("birthdays.name")}
+    color={BIRTHDAY_COLOR}
+    isShown={showsBirthdays()}
+    show={(isShown) => setPreferences({ hidesBirthdays: !isShown })}
+  />
 </ul>
 {#each sharers as accountId (accountId)}
   {const title = $derived(jmap.session.accounts[accountId]?.name ?? "")}
   <div class="sharer"><NavHeading {title} /></div>
   <ul aria-label={title}>{@render rows(accountId)}</ul>
 {/each}
-{#if maySubscribe}
-  <button class="offer" onclick={() => (open = { kind: "new", subscribes: true })}>
-    <Rss size={16} />{t("calendars.subscribe")}
-  </button>
-{/if}
+<button class="offer" onclick={() => (open = { kind: "new", subscribes: true })}>
+  <Rss size={16} />{t("calendars.subscribe")}
+</button>
 {#if mayAskToNotify}
   <button class="offer" onclick={askToNotify}><Bell size={16} />{t("reminders.allow")}</button>
 {/if}

@@ -14,5 +14,4 @@ export const expiry = {
   "expiry.stays": "Markierte und beantwortete Nachrichten bleiben.",
   "expiry.staysInTrash": "Markierte Nachrichten bleiben.",
   "expiry.staysInJunk": "Markierte, beantwortete und als „Kein Spam“ gemeldete Nachrichten bleiben.",
-  "expiry.unavailable": "Das lässt sich ändern, sobald das Upgrade des Servers abgeschlossen ist.",
 };

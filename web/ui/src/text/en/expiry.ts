@@ -14,5 +14,4 @@ export const expiry = {
   "expiry.stays": "Flagged and answered messages stay.",
   "expiry.staysInTrash": "Flagged messages stay.",
   "expiry.staysInJunk": "Flagged and answered messages stay, as do those marked as not junk.",
-  "expiry.unavailable": "This can be changed once the server’s upgrade is finished.",
 };

@@ -15,5 +15,4 @@ export const expiry = {
   "expiry.staysInTrash": "Los mensajes destacados se conservan.",
   "expiry.staysInJunk":
     "Se conservan los mensajes destacados, los respondidos y los marcados como «No es spam».",
-  "expiry.unavailable": "Se podrá cambiar cuando termine la actualización del servidor.",
 };

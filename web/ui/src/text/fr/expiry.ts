@@ -15,5 +15,4 @@ export const expiry = {
   "expiry.staysInTrash": "Les messages suivis sont conservés.",
   "expiry.staysInJunk":
     "Les messages suivis, ayant reçu une réponse ou marqués comme non indésirables sont conservés.",
-  "expiry.unavailable": "Ce réglage sera modifiable une fois la mise à niveau du serveur terminée.",
 };

@@ -14,5 +14,4 @@ export const expiry = {
   "expiry.stays": "I messaggi contrassegnati o con risposta restano.",
   "expiry.staysInTrash": "I messaggi contrassegnati restano.",
   "expiry.staysInJunk": "Restano i messaggi contrassegnati, con risposta o segnati come «Non è spam».",
-  "expiry.unavailable": "Potrai modificarlo al termine dell’aggiornamento del server.",
 };

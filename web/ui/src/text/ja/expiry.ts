@@ -13,5 +13,4 @@ export const expiry = {
   "expiry.stays": "フラグ付きと返信済みのメールは残ります。",
   "expiry.staysInTrash": "フラグ付きのメールは残ります。",
   "expiry.staysInJunk": "フラグ付き、返信済み、「迷惑メールではない」としたメールは残ります。",
-  "expiry.unavailable": "サーバーのアップグレードが完了すると変更できます。",
 };

@@ -15,5 +15,4 @@ export const expiry = {
   "expiry.staysInTrash": "Berichten met een vlag blijven.",
   "expiry.staysInJunk":
     "Berichten die een vlag hebben, beantwoord zijn of als ‘Geen spam’ zijn gemarkeerd, blijven.",
-  "expiry.unavailable": "Je kunt dit wijzigen zodra de upgrade van de server is voltooid.",
 };

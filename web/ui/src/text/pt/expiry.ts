@@ -14,5 +14,4 @@ export const expiry = {
   "expiry.stays": "Mensagens sinalizadas ou respondidas são mantidas.",
   "expiry.staysInTrash": "Mensagens sinalizadas são mantidas.",
   "expiry.staysInJunk": "Mensagens sinalizadas, respondidas ou marcadas como “Não é spam” são mantidas.",
-  "expiry.unavailable": "Isso poderá ser alterado quando a atualização do servidor terminar.",
 };

@@ -29,14 +29,12 @@
   const KINDS: Kind[] = ["mail", "events", "contacts"];
   let kind = $state<Kind>("mail");
   const isMail = $derived(kind === "mail");
-  // Nodes of earlier releases refuse a kind.
-  const named = $derived(isMail ? undefined : kind);
   let period = $state<Period>("all");
   const since = $derived(period === "all" ? undefined : Date.now() - HOURS[period] * 3_600_000);
   let isBusy = $state(false);
   const list = paged(
     async (cursor) => {
-      const [path, query] = [{ address }, { kind: named, since, cursor }];
+      const [path, query] = [{ address }, { kind, since, cursor }];
       for (;;) {
         const page = await api.get("/accounts/{address}/deleted", { path, query });
         if (page.items.length > 0 || !page.next) return page;
@@ -49,7 +47,7 @@
   async function bringBack(ids?: string[]) {
     isBusy = true;
     const warnings: string[] = [];
-    await act(() => restore(address, { kind: named, since, ids }, warnings));
+    await act(() => restore(address, { kind, since, ids }, warnings));
     showWarnings({ warnings });
     await list.reload();
     isBusy = false;

@@ -12,6 +12,8 @@ interface Selection {
   ids?: string[];
 }
 
+const isMail = ({ kind = "mail" }: Selection) => kind === "mail";
+
 async function allPages(
   action: "restore" | "purge",
   address: string,
@@ -34,15 +36,14 @@ async function allPages(
     if (!page.next) break;
     cursor = page.next;
   }
-  if (skipped > 0 && selection.kind) notes.push(t("skipped", { count: skipped }));
+  if (skipped > 0 && !isMail(selection)) notes.push(t("skipped", { count: skipped }));
   return total;
 }
 
 /** Adds to `notes` what was left out or switched off. */
 export async function restore(address: string, selection: Selection, notes?: string[]): Promise<void> {
-  const isMail = (selection.kind ?? "mail") === "mail";
   const count = await allPages("restore", address, selection, notes);
-  showToast(t(isMail ? "restored" : "restoredOthers", { count }));
+  showToast(t(isMail(selection) ? "restored" : "restoredOthers", { count }));
 }
 
 export const erase = (address: string, selection: Selection) => allPages("purge", address, selection);
