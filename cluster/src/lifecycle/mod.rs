@@ -59,7 +59,6 @@ impl Cluster {
             blocking_with(&options.store, members::check_supported).await?;
             let (bind, socket) = bind_port(&mut options)?;
             let facts = options.facts(bind);
-            let joins = options.join.is_some() && blocking_with(&options.store, Identity::load).await?.is_none();
             let (identity, authority) = identify(&options, &facts).await?;
             let own = identity.clone();
             let reach = blocking_with(&options.store, move |store| members::reach(store, &own)).await?;
@@ -124,11 +123,7 @@ impl Cluster {
             });
             rpc_handler.open(&context);
             let cluster = Cluster::new(context);
-            let started = async {
-                cluster.begin(&options.progress, &options.waiting, &shared, peers).await?;
-                cluster.reach_floor(&options.waiting, joins).await
-            };
-            match started.await {
+            match cluster.begin(&options.progress, &options.waiting, &shared, peers).await {
                 Ok(()) => Ok(cluster),
                 Err(error) => {
                     cluster.shutdown().await;
@@ -164,18 +159,9 @@ impl Cluster {
             context.serve("former-replicas", move |context| scrub::release_lost(context, replicas.clone()));
         }
         context.tasks.close();
-        self.wait_for_directory(waiting).await
-    }
+        self.wait_for_directory(waiting).await?;
 
-    /// A node that `joins` does not wait: the old release has admitted it, and would go on giving it work.
-    async fn reach_floor(&self, waiting: &Waiting, joins: bool) -> Result<(), StartError> {
-        let context = self.context();
-        if joins && !context.is_at_floor() {
-            let reason = "the cluster runs 0.13 or earlier; remove this node there (mailnode node remove), upgrade the \
-                          cluster, and join with an empty data directory";
-            return Err(StartError::Join(reason.to_owned()));
-        }
-
+        // Also a node that an old release has admitted waits. It votes by now, so its exit could cost the quorum.
         tokio::select! {
             biased;
             () = members::wait_for_floor(context, waiting) => Ok(()),

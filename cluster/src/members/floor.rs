@@ -60,13 +60,14 @@ fn obstacle(context: &NodeContext, rows: &DirectoryRows) -> String {
     let is_upgraded = |node| node == context.node || peers.iter().any(|peer| peer.node == node && peer.connected);
     let behind = rows.members().filter(|(node, row)| row.facts.format < context.facts.format && !is_upgraded(*node));
     let names = Vec::from_iter(behind.map(|(_, row)| row.facts.name.as_str())).join(", ");
-    let upgrade = format!("the data is being upgraded from format {}", rows.active_format);
+    let cause = format!("the data has format {}, so this node serves only once", rows.active_format);
     if names.is_empty() {
-        return format!("{upgrade}, which needs a majority of the nodes");
+        return format!("{cause} a majority of the nodes has upgraded it");
     }
 
     format!(
-        "{upgrade}, which waits until every node runs this release; not yet: {names}. Install it there and start them. \
-         If one is lost, start the old release again and remove that node; if most are: mailnode cluster recover"
+        "{cause} all nodes run this release; not yet: {names}. Stop all of those, install it and start them, which \
+         interrupts the service. Or start the old release here again, also to remove a lost node. If most nodes are \
+         lost: mailnode cluster recover"
     )
 }

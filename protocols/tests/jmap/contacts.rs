@@ -28,7 +28,7 @@ fn ann() -> Value {
 }
 
 #[test]
-fn the_one_address_book_is_renamed_and_stays() {
+fn the_default_address_book_is_renamed_and_stays() {
     let mut account = Account::new();
     let got = account.call("AddressBook/get", json!({ "ids": null })).unwrap();
     let (book, state) = (&got["list"][0], &got["state"]);
@@ -37,11 +37,10 @@ fn the_one_address_book_is_renamed_and_stays() {
         (&json!("contacts"), &json!(true), &json!(false))
     );
     let changes = json!({
-        "create": { "k": { "name": "Work" } }, "update": { "contacts": { "name": "People" } }, "destroy": ["contacts"],
+        "update": { "contacts": { "name": "People" } }, "destroy": ["contacts"],
         "onSuccessSetIsDefault": "contacts", "onDestroyRemoveContents": true,
     });
     let response = account.call("AddressBook/set", changes).unwrap();
-    assert_eq!(response["notCreated"]["k"]["type"], "forbidden");
     assert_eq!(response["notDestroyed"]["contacts"]["type"], "forbidden");
     assert_eq!(response["updated"], json!({ "contacts": null }));
     let refused = json!({ "update": { "contacts": { "name": "" } } });

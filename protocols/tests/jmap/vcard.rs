@@ -166,7 +166,7 @@ fn cards_that_do_not_fit_one_entry_take_several() {
     let picture =
         format!("BEGIN:VCARD\nVERSION:4.0\nFN:p\nPHOTO:data:image/png;base64,{}\nEND:VCARD\n", "A".repeat(400_000));
     assert_eq!(imported(&picture).get("media"), None);
-    assert_eq!(import(&mut account, &picture).incomplete[0].dropped, ["PHOTO"]);
+    assert!(import(&mut account, &picture).incomplete.is_empty(), "the vCard keeps it");
 }
 
 #[test]

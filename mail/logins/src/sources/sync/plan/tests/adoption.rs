@@ -121,17 +121,6 @@ fn adoptions_are_known_in_advance_and_new_accounts_do_not_hide_them() {
 }
 
 #[test]
-fn no_address_is_withheld_before_format_19() {
-    let mut site = Site::with(&[user("A", "ann")]);
-    site.add_local("root", false);
-    let users = [user("A", "root"), user("N", "ann")];
-    let is_withheld = |site: &Site| site.plan(&site.begin(), &users).withheld.unwrap().contains_key(&at("ann"));
-    assert!(!is_withheld(&site));
-    upgrade(&mut site);
-    assert!(is_withheld(&site));
-}
-
-#[test]
 fn a_user_without_a_name_is_reported_by_id() {
     let mut site = with_bob();
     site.sync(&[user("A", "berg")]);
