@@ -157,7 +157,8 @@ fn as_header(record: &Record, columns: Columns) -> Option<Vec<&str>> {
 /// Says that the encoding was guessed, if it was.
 pub fn encoding_note(text: &Text) -> Option<String> {
     let doubt = text.doubt()?;
-    let first = text.guessed_lines().next()?;
+    let replaced = (1..).zip(text.as_str().lines()).find(|(_, line)| line.contains(char::REPLACEMENT_CHARACTER));
+    let first = replaced.map(|(number, _)| number).or_else(|| text.guessed_lines().next())?;
     Some(format!("{doubt}; check line {first}"))
 }
 

@@ -27,7 +27,7 @@ pub struct Decoded<'a> {
 pub enum Doubt {
     /// The file is not Unicode, and was read in this code page.
     Guessed(&'static Encoding),
-    /// The file is not valid in the encoding of its byte order mark.
+    /// The file is Unicode, but for some bytes.
     Damaged(&'static Encoding),
 }
 
@@ -52,7 +52,7 @@ pub fn decode(bytes: &[u8]) -> Decoded<'_> {
 
 /// UTF-8, or the most likely code page. For formats that must be parsed before they are decoded, as vCard 2.1.
 pub fn guess(bytes: &[u8]) -> &'static Encoding {
-    if str::from_utf8(bytes).is_ok() {
+    if is_mostly_utf8(bytes) {
         return UTF_8;
     }
 
@@ -62,6 +62,13 @@ pub fn guess(bytes: &[u8]) -> &'static Encoding {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(sample, unread.is_empty());
     detector.guess(None, Utf8Detection::Deny)
+}
+
+/// For chardetng one wrong byte rules UTF-8 out, but a title that was cut within a character must not garble a file.
+pub fn is_mostly_utf8(bytes: &[u8]) -> bool {
+    let wide = || bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars()).filter(|it| !it.is_ascii()).count();
+    let wrong = || bytes.utf8_chunks().filter(|chunk| !chunk.invalid().is_empty()).count();
+    str::from_utf8(bytes).is_ok() || wide() > wrong()
 }
 
 /// UTF-8, or else Windows-1252. Stored ids are derived from this reading, so it must never change: a rerun of an import
@@ -125,6 +132,12 @@ mod tests {
             let Decoded { text, doubt } = decode(&file);
             assert_eq!((&*text, doubt), (table.as_str(), Some(Doubt::Guessed(encoding))));
         }
+    }
+
+    #[test]
+    fn a_wrong_byte_spoils_only_its_own_character() {
+        let Decoded { text, doubt } = decode(b"J\xc3\xbcrgen\nCaf\xc3\nB\xc3\xbcro");
+        assert_eq!((&*text, doubt), ("Jürgen\nCaf\u{fffd}\nBüro", Some(Doubt::Damaged(UTF_8))));
     }
 
     #[test]

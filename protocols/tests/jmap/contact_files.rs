@@ -64,6 +64,17 @@ fn each_card_of_joined_files_has_its_own_character_set() {
 }
 
 #[test]
+fn an_encoded_value_is_unescaped_for_the_code_page_that_it_is_read_in() {
+    for (line, name) in [
+        ("FN;QUOTED-PRINTABLE:=94=5C=93=6F=82=B3=82=AD=82=E7", "能登さくら"),
+        ("NOTE;CHARSET=SHIFT_JIS:x\r\nFN;QUOTED-PRINTABLE:=94=5C=93=6F", "能登"),
+        ("FN;CHARSET=UTF-8;QUOTED-PRINTABLE:=D0=98=D0=B2=D0", "Ив\u{fffd}"),
+    ] {
+        assert_eq!(cards(framed(line.as_bytes()))[0]["name"]["full"], name);
+    }
+}
+
+#[test]
 fn dates_are_read_in_either_spelling_and_invalid_ones_are_named() {
     for version in ["2.1", "3.0", "4.0"] {
         let file = |date| framed(format!("VERSION:{version}\r\nFN:a\r\nBDAY:{date}").as_bytes());

@@ -131,7 +131,7 @@ pub fn extension(name: &str) -> String {
 /// Dovecot writes names in modified UTF-7, and macOS decomposes accents. Other names are read as Windows-1252.
 pub fn decode_name(name: &[u8]) -> String {
     if str::from_utf8(name).is_err() {
-        return encoding_rs::WINDOWS_1252.decode_without_bom_handling(name).0.into_owned();
+        return protocols_base::text::western(name).into_owned();
     }
     decode_level(name).nfc().collect()
 }

@@ -1,7 +1,7 @@
 //! The calling user's names, as defaults for the sender. They prove nothing: the node goes by the spool file's owner.
 
-use encoding_rs::WINDOWS_1252;
 use node_server::limits::spool::FULL_NAME_CHARACTERS_MAX;
+use protocols_base::text::western;
 use std::os::unix::ffi::OsStringExt;
 
 pub struct User {
@@ -17,22 +17,21 @@ impl User {
         let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
         let login = login.or_else(|| variable("LOGNAME")).or_else(|| variable("USER")).unwrap_or(uid);
         let given = full_name.map(<[u8]>::to_vec).or_else(|| std::env::var_os("NAME").map(OsStringExt::into_vec));
-        User { login, full_name: given.map(|name| decoded(&name)).or(gecos).and_then(|name| one_line(&name)) }
+        User {
+            login,
+            full_name: given.map(|name| western(&name).into_owned()).or(gecos).and_then(|name| one_line(&name)),
+        }
     }
 }
 
 /// The login and full name of a uid. In the latter, `&` stands for the login.
 fn listed(passwd: &[u8], uid: &str) -> Option<(String, String)> {
-    passwd.split(|byte| *byte == b'\n').map(decoded).find_map(|line| match line.split(':').collect::<Vec<_>>()[..] {
+    passwd.split(|byte| *byte == b'\n').map(western).find_map(|line| match line.split(':').collect::<Vec<_>>()[..] {
         [login, _, id, _, gecos, ..] if id == uid => {
             Some((login.to_owned(), gecos.split(',').next().unwrap_or_default().replace('&', login)))
         }
         _ => None,
     })
-}
-
-fn decoded(bytes: &[u8]) -> String {
-    String::from_utf8(bytes.to_vec()).unwrap_or_else(|_| WINDOWS_1252.decode_without_bom_handling(bytes).0.into_owned())
 }
 
 fn one_line(name: &str) -> Option<String> {

@@ -185,7 +185,9 @@ fn host(arguments: &PostfixArguments) -> io::Result<Host> {
 }
 
 fn saved(file: &Path) -> io::Result<String> {
-    text_file::read(file).map(|text| text.as_str().to_owned()).map_err(|error| about(file, &error))
+    let text = text_file::read(file).map_err(|error| about(file, &error))?;
+    crate::cli::flow::sieve::warn(file, node_server::table_file::encoding_note(&text).as_slice());
+    Ok(text.as_str().to_owned())
 }
 
 fn output(program: &str, configuration: Option<&Path>, flag: &str, instead: &str) -> io::Result<String> {

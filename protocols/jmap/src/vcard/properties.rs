@@ -6,6 +6,7 @@ use crate::limits::contacts::VCARD_BYTES_MAX;
 use encoding_rs::{Encoding, WINDOWS_1252};
 use protocols_base::mime::unescape;
 use protocols_base::text::{guess, western};
+use std::borrow::Cow;
 use std::string::FromUtf8Error;
 
 /// What Apple and Roundcube write in vCard 3.0 for properties of 4.0.
@@ -196,11 +197,11 @@ impl Property {
         guessed: Option<&'static Encoding>,
         remarks: &mut Remarks,
     ) -> String {
-        let text = self.known_text(of_card).unwrap_or_else(|bytes| {
+        let text = self.known_text(of_card).unwrap_or_else(|_| {
             let guessed = guessed.unwrap_or(WINDOWS_1252);
             remarks.code_page = Some(guessed.name());
             let encoding = if IDS.contains(&self.name().as_str()) { WINDOWS_1252 } else { guessed };
-            encoding.decode_without_bom_handling(&bytes).0.into_owned()
+            encoding.decode_without_bom_handling(&self.bytes(Some(encoding))).0.into_owned()
         });
         text.replace("\r\n", "\\n").replace(['\r', '\n'], "\\n")
     }
@@ -208,25 +209,29 @@ impl Property {
     /// The value in its declared character set or in UTF-8. The error has the bytes of one that is neither.
     fn known_text(&self, of_card: Option<&'static Encoding>) -> Result<String, Vec<u8>> {
         let is_encoded = self.has_encoding(QUOTED_PRINTABLE);
-        let bytes = if is_encoded { &self.unquoted() } else { &self.value };
-        let is_utf8 = str::from_utf8(bytes).is_ok();
+        let bytes = self.bytes(None);
+        let is_utf8 = str::from_utf8(&bytes).is_ok();
         let charset = match self.charset() {
             // An editor that saves a file as UTF-8 leaves the parameter as it was.
             Some(own) if is_encoded || bytes.is_ascii() || !is_utf8 => Some(own),
             _ => of_card.filter(|_| !is_utf8),
         };
-        let declared = charset.and_then(|charset| charset.decode_without_bom_handling_and_without_replacement(bytes));
-        match declared {
-            Some(text) => Ok(text.into_owned()),
-            None => String::from_utf8(bytes.clone()).map_err(FromUtf8Error::into_bytes),
-        }
+        let declared = charset.and_then(|charset| {
+            charset.decode_without_bom_handling_and_without_replacement(&self.bytes(Some(charset))).map(Cow::into_owned)
+        });
+        declared.map_or_else(|| String::from_utf8(bytes.into_owned()).map_err(FromUtf8Error::into_bytes), Ok)
     }
 
-    /// Undoes quoted-printable. An encoded separator is text.
-    fn unquoted(&self) -> Vec<u8> {
+    /// The value without quoted-printable, for its own character set or else for `assumed`. An encoded separator is text.
+    fn bytes(&self, assumed: Option<&'static Encoding>) -> Cow<'_, [u8]> {
+        if !self.has_encoding(QUOTED_PRINTABLE) {
+            return Cow::Borrowed(&self.value);
+        }
+
+        let charset = self.charset().or(assumed);
         // In Shift_JIS and its like, 0x5C is also the second byte of characters.
-        let is_multibyte = self.charset().is_some_and(|it| !it.is_single_byte() && it != encoding_rs::UTF_8);
-        let is_stateful = self.charset().is_some_and(|it| !it.is_ascii_compatible());
+        let is_multibyte = charset.is_some_and(|it| !it.is_single_byte() && it != encoding_rs::UTF_8);
+        let is_stateful = charset.is_some_and(|it| !it.is_ascii_compatible());
         let mut escaped = Vec::with_capacity(self.value.len());
         for (at, octet) in self.value.iter().enumerate() {
             match self.value[at..] {
@@ -236,7 +241,7 @@ impl Property {
             }
             escaped.push(*octet);
         }
-        unescape(&escaped, b'=')
+        Cow::Owned(unescape(&escaped, b'='))
     }
 
     /// The line with this value; `None` for a date that is none.

@@ -171,7 +171,10 @@ fn describe(result: import::Report, prefix: &str, report: &mut Report) {
     }
     if let Some(code_page) = result.code_page {
         let remedy = "if names look wrong, delete these contacts and import them again with the right --encoding";
-        let note = format!("not UTF-8, read as {code_page}; {remedy}");
+        let note = match code_page == encoding_rs::UTF_8.name() {
+            true => format!("bytes that are not valid UTF-8 were replaced; {remedy}"),
+            false => format!("not UTF-8, read as {code_page}; {remedy}"),
+        };
         report.note(format!("{prefix}{} of the contacts", result.charset_guessed), note);
     }
 }
