@@ -385,8 +385,11 @@ pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
 pub const START_EXPLAINED_AFTER: Duration = Duration::from_secs(3);
 /// How long it waits for any start. Less than [`CLI_LOOK_PATIENCE`], after which the node would be taken for hung.
 pub const START_REPORTED_AFTER: Duration = Duration::from_secs(18);
-/// How long it waits for the answer to one that changes something: several proposals of `ADMIN_PROPOSE_TIMEOUT`, or a
-/// batch of passwords to hash on a busy machine.
+/// How long a command that changes something waits for a start. With [`START_REPORTED_AFTER`] it is less than
+/// [`CLI_CHANGE_PATIENCE`].
+pub const START_REFUSES_CHANGE_AFTER: Duration = Duration::from_secs(160);
+/// How long the command line waits for the answer to one that changes something: several proposals of
+/// `ADMIN_PROPOSE_TIMEOUT`, or a batch of passwords to hash on a busy machine.
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
 /// The same for `cluster salvage`, which reads all rows and messages of a node.
 pub const CLI_SALVAGE_PATIENCE: Duration = Duration::from_secs(24 * 3600);

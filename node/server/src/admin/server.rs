@@ -8,7 +8,7 @@ use crate::limits::{ACCEPT_FAILURE_PAUSE, ADMIN_CONNECTIONS_MAX, ADMIN_IDLE_TIME
 use mail_api::admin::{Command, command};
 use std::io;
 use std::sync::Arc;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
@@ -53,7 +53,12 @@ async fn connection(mut stream: UnixStream, stage: &Stage, stop: &CancellationTo
         let Some(request) = request else { return Ok(()) };
         let transfer = command::Transfer::of(&request.command).map(|transfer| transfer.address.clone());
         let serving = if request.version == VERSION {
-            stage.admit(&request.command).await
+            tokio::select! {
+                biased;
+                serving = stage.admit(&request.command) => serving,
+                // The client has given up, so the command must not take effect whenever the start ends.
+                _ = stream.read_u8() => return Ok(()),
+            }
         } else {
             Err(AdminError::version(VERSION))
         };
@@ -144,11 +149,27 @@ mod tests {
 
         let change =
             command::AccountPassword { address: "ann@example.org".into(), password: None, keep_credentials: false };
+        assert_eq!(reason(change.clone().into()).await.unwrap(), "no answer");
         let start = async {
             tokio::time::sleep(2 * crate::limits::START_REPORTED_AFTER).await;
             stage.open(Serving { handler: Arc::new(Names), transfers: None });
         };
         assert_eq!(tokio::join!(reason(change.into()), start).0, None);
+    }
+
+    #[tokio::test]
+    async fn a_change_is_dropped_when_its_client_gives_up_before_the_start() {
+        let (mut client, server) = UnixStream::pair().unwrap();
+        let change =
+            command::AccountPassword { address: "ann@example.org".into(), password: None, keep_credentials: false };
+        client.write_all(&frame::encode(&Request { version: VERSION, command: change.into() }).unwrap()).await.unwrap();
+        drop(client);
+
+        let (stage, stop) = (Stage::default(), CancellationToken::new());
+        tokio::time::timeout(crate::limits::CLI_LOOK_PATIENCE, connection(server, &stage, &stop))
+            .await
+            .unwrap()
+            .unwrap();
     }
 
     #[tokio::test]

@@ -1,10 +1,11 @@
 //! Who answers on the admin socket, which is open before the node has started.
 //!
-//! A command that comes early waits, so that a script need not. But a join can wait for other nodes without end, and
-//! then `status` is how an operator finds out why: commands that change nothing get the reason instead.
+//! A command that comes early waits, so that a script need not. But a start can wait for other nodes without end, and
+//! then `status` is how an operator finds out why: commands that change nothing soon get the reason instead, the others
+//! before their client gives up.
 
 use super::{AdminCommand, AdminError, Transfers};
-use crate::limits::{START_EXPLAINED_AFTER, START_REPORTED_AFTER};
+use crate::limits::{START_EXPLAINED_AFTER, START_REFUSES_CHANGE_AFTER, START_REPORTED_AFTER};
 use mail_api::AdminService;
 use std::sync::Arc;
 use tokio::sync::watch;
@@ -46,12 +47,13 @@ impl Stage {
         tokio::select! {
             biased;
             Some(serving) = started => Ok(serving),
-            reason = self.reason(), if !command.describe().effect.changes() => Err(AdminError::unavailable(reason)),
+            reason = self.reason(command) => Err(AdminError::unavailable(reason)),
         }
     }
 
-    async fn reason(&self) -> String {
-        sleep(START_EXPLAINED_AFTER).await;
+    async fn reason(&self, command: &AdminCommand) -> String {
+        let is_change = command.describe().effect.changes();
+        sleep(if is_change { START_REFUSES_CHANGE_AFTER } else { START_EXPLAINED_AFTER }).await;
         let mut obstacle = self.obstacle.subscribe();
         drop(timeout(START_REPORTED_AFTER - START_EXPLAINED_AFTER, obstacle.wait_for(Option::is_some)).await);
 
