@@ -55,15 +55,13 @@ pub async fn wait(context: &NodeContext, waiting: &Waiting) {
 }
 
 fn obstacle(context: &NodeContext, rows: &DirectoryRows) -> String {
-    let peers = context.transport.peers();
-    let is_connected = |node| peers.iter().any(|peer| peer.node == node && peer.connected);
+    // Without a majority nobody can announce a format, but a peer that has passed the fence runs this release. Only a
+    // node that has joined an old cluster has no fence.
+    let (peers, is_fenced) = (context.transport.peers(), context.transport.reach() == Reach::ThisRelease);
+    let has_passed = |node| is_fenced && peers.iter().any(|peer| peer.node == node && peer.connected);
     let behind = rows.members().filter(|(node, row)| *node != context.node && row.facts.format < context.facts.format);
-
-    // Without a majority nobody can announce a format, so a connected peer has likely passed the fence. Only a node
-    // that has joined an old cluster has no fence, and reaches them all.
-    let (connected, absent): (Vec<_>, Vec<_>) = behind.partition(|(node, _)| is_connected(*node));
-    let behind = if absent.is_empty() { connected } else { absent };
-    let names = Vec::from_iter(behind.iter().map(|(_, row)| row.facts.name.as_str())).join(", ");
+    let behind = behind.filter(|(node, _)| !has_passed(*node));
+    let names = Vec::from_iter(behind.map(|(_, row)| row.facts.name.as_str())).join(", ");
 
     let cause = format!("the data has format {}, so this node serves only once", rows.active_format);
     if names.is_empty() {

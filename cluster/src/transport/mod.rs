@@ -94,6 +94,7 @@ pub struct Transport {
     /// The hash of this node's key.
     key: [u8; 32],
     detours: Arc<Mutex<Detours>>,
+    reach: Reach,
 }
 
 #[derive(Clone)]
@@ -107,7 +108,8 @@ impl Transport {
     pub async fn bind(options: TransportOptions) -> Result<Transport, TransportError> {
         let TransportOptions { bind, socket, authority, node, handler, network, reach } = options;
         let key = authority.node_key_hash();
-        let over = |backend| Transport { node, backend, witnesses: Arc::default(), key, detours: Arc::default() };
+        let over =
+            |backend| Transport { node, backend, witnesses: Arc::default(), key, detours: Arc::default(), reach };
         if let Some(network) = network {
             return Ok(over(Backend::Custom(network.bind(bind, node, key, handler)?)));
         }
@@ -135,6 +137,11 @@ impl Transport {
         quic.clone().spawn(quic::accept::run(quic.clone()));
         quic.clone().spawn(renew(quic.authority.clone()));
         Ok(over(Backend::Quic(quic)))
+    }
+
+    /// The oldest release that a connected peer may run.
+    pub fn reach(&self) -> Reach {
+        self.reach
     }
 
     /// The address of the cluster port.
