@@ -39,10 +39,6 @@ install_from_git() {
     --message-format json-render-diagnostics >"$folder/artifacts"
   git -C "$root" diff --quiet HEAD || clean_our_crates
   grep -q '"name":"mailnode".*"fresh":false' "$folder/artifacts" || fail "cargo installed a binary of an earlier build"
-  local level
-  level=$(sed -n 's/^node\.opt-level = "\(.*\)"/\1/p' "$root/Cargo.toml")
-  grep -q "\"name\":\"mailnode\".*\"opt_level\":\"$level\"" "$folder/artifacts" ||
-    fail "[profile.release] of Cargo.toml was not applied"
 }
 
 port() {

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.." || exit 2
 # With another profile for `faults`, cargo keeps it beside the ordinary build. Naming `node` selects the features of
 # that one, so that they share the dependencies.
 MAILNODE_FAULTS=1 cargo build --release --locked -p node -p sim --bin sim \
-    --config profile.release.package.faults.opt-level=3 || exit 2
+    --config profile.release.package.faults.codegen-units=2 || exit 2
 sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"

@@ -93,11 +93,12 @@ impl Term {
 
 /// Reads a condition. Members that the type does not know are no error of the client's: other servers may have them.
 pub fn condition<C: DeserializeOwned>(members: Map<String, Value>) -> Result<C, MethodError> {
-    serde_json::from_value(Value::Object(members)).map_err(|error| {
-        let text = error.to_string();
-        let kind = if text.starts_with("unknown field") { "unsupportedFilter" } else { "invalidArguments" };
-        MethodError::new(kind, text)
-    })
+    let mut unknown = None;
+    let read = serde_ignored::deserialize(Value::Object(members), |member| unknown = Some(member.to_string()));
+    match unknown {
+        Some(member) => Err(MethodError::new("unsupportedFilter", format!("unknown field `{member}`"))),
+        None => read.map_err(|error| MethodError::invalid_arguments(error.to_string())),
+    }
 }
 
 pub fn too_many_terms() -> MethodError {

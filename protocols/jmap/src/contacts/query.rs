@@ -23,7 +23,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use words::{Phrase, WordList};
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Condition {
     in_address_book: Option<String>,
     uid: Option<String>,

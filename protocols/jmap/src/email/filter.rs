@@ -21,7 +21,7 @@ use std::io;
 use words::{Field, Phrase};
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Condition {
     in_mailbox: Option<String>,
     in_mailbox_other_than: Option<Vec<String>>,

@@ -38,7 +38,7 @@ struct ChangesArguments {
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Condition {
     #[serde(default, deserialize_with = "present")]
     parent_id: Option<Option<String>>,

@@ -77,7 +77,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Condition {
     name: Option<String>,
     is_active: Option<bool>,
