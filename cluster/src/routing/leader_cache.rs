@@ -4,7 +4,7 @@
 use crate::limits::{LAGGING_REMEMBERED_FOR, RETRY_BACKOFF_MAX, RETRY_BACKOFF_MIN};
 use crate::raft::{Leadership, Replica};
 use crate::routing::Router;
-use crate::runtime::{Instant, sleep, timeout_at};
+use crate::runtime::{Doubling, Instant, sleep, timeout_at};
 use model::{GroupId, NodeId};
 use parking_lot::Mutex;
 use std::collections::{BTreeSet, HashMap};
@@ -194,7 +194,7 @@ fn wait_before(count: u32) -> Duration {
     // A hint costs a node one look-up, so the first retry after one may follow at once.
     match count {
         0 => Duration::from_millis(1),
-        _ => RETRY_BACKOFF_MIN.saturating_mul(1 << count.min(16)).min(RETRY_BACKOFF_MAX),
+        _ => Doubling::new(RETRY_BACKOFF_MIN, RETRY_BACKOFF_MAX).after(count),
     }
 }
 

@@ -1,8 +1,10 @@
 //! When to try again and when to give up: a pure table of waits. No clock, no state.
 
 use crate::limits::queue::{DELAY_TOLD_AFTER_MS, QUEUE_LIFETIME_MS, RETRY_FIRST_MS, RETRY_LONGEST_MS, RETRY_SOON_MS};
+use cluster::runtime::Doubling;
 use model::{MessageId, UnixMillis};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// The waits of the queue, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,8 +63,8 @@ impl Retry {
         now: UnixMillis,
         expires_at: UnixMillis,
     ) -> UnixMillis {
-        let doubled = first_ms.saturating_mul(1_u64.checked_shl(attempts).unwrap_or(u64::MAX));
-        let wait = doubled.min(self.longest_ms);
+        let waits = Doubling::new(Duration::from_millis(first_ms), Duration::from_millis(self.longest_ms));
+        let wait = waits.after(attempts).as_millis() as u64;
         // Up to a tenth more, fixed by the id: messages that failed together do not come back together.
         let spread = wait / 10 * u64::from(message.0[15]) / 255;
         (now + wait + spread).min(expires_at.max(now + 1))

@@ -3,7 +3,7 @@
 use super::record::Record;
 use super::{Body, Instance, Outcome, Runner};
 use crate::limits::{BACKOFF_FIRST, ERROR_CHARS_MAX, RESTART_WAIT_MAX};
-use crate::runtime::{JoinError, catch_panic, sleep};
+use crate::runtime::{Doubling, JoinError, catch_panic, sleep};
 use futures::FutureExt;
 use model::GroupId;
 use std::fmt::Display;
@@ -70,7 +70,7 @@ impl JobHandle {
     pub(super) fn panicked(&self, panic: &JoinError) -> Duration {
         tracing::error!(job = self.name, error = self.describe(panic), "job panicked, restarting");
         self.note(&Err::<(), _>(panic));
-        backoff(self.with_record(|record| record.count_panic(self.describe(panic)))).min(RESTART_WAIT_MAX)
+        backoff(self.with_record(|record| record.count_panic(self.describe(panic))), RESTART_WAIT_MAX)
     }
 
     fn describe(&self, error: impl Display) -> String {
@@ -83,6 +83,6 @@ impl JobHandle {
     }
 }
 
-pub(super) fn backoff(failures: u32) -> Duration {
-    BACKOFF_FIRST * 2u32.saturating_pow(failures.saturating_sub(1))
+pub(super) fn backoff(failures: u32, longest: Duration) -> Duration {
+    Doubling::new(BACKOFF_FIRST, longest).after(failures.saturating_sub(1))
 }

@@ -80,7 +80,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
                     let backoff_max = schedule.backoff_max.as_ref().filter(|_| outcome.is_err());
                     *failures = if outcome.is_ok() { 0 } else { *failures + 1 };
                     job.report(outcome);
-                    backoff_max.map(|max| backoff(*failures).min(max.get()))
+                    backoff_max.map(|max| backoff(*failures, max.get()))
                 }
                 Err(panic) => {
                     *state = initial.clone();

@@ -1,5 +1,6 @@
 //! Which failures of a server pass, and how long to wait for that. The kind of an error holds its class.
 
+use cluster::runtime::Doubling;
 use node_server::limits::outside::LONG_RETRY_TIMEOUT;
 use node_server::limits::{
     IMPORT_RECONNECT_WAIT, IMPORT_RECONNECTS_MAX, IMPORT_RETRY_WAIT, IMPORT_THROTTLE_WAIT_MAX, IMPORT_THROTTLED_MAX,
@@ -99,7 +100,7 @@ impl Backoff {
 
 fn doubled(first: Duration, failures: &mut u32) -> Option<Duration> {
     *failures += 1;
-    (*failures < IMPORT_RECONNECTS_MAX).then(|| first * (1 << (*failures - 1)))
+    (*failures < IMPORT_RECONNECTS_MAX).then(|| Doubling::new(first, Duration::MAX).after(*failures - 1))
 }
 
 /// `Request is throttled. Suggested Backoff Time: 3000 milliseconds`

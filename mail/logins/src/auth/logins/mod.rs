@@ -24,6 +24,7 @@ use crate::limits::logins::{
     NEWS_MAX, NEWS_WAITING_MAX, REFUSAL_PAUSE, REPEAT_RULE, UNDER_WAY_AT_SOURCES_MAX, UNDER_WAY_MAX,
 };
 use cluster::Clock;
+use cluster::runtime::Doubling;
 use cluster::runtime::{Instant, sleep, sleep_until};
 use known::Known;
 use mail_core::directory::login_name;
@@ -539,8 +540,7 @@ impl Drop for Attempt {
 /// How late a failure is answered when so many are not forgiven.
 fn pause_after(failures: u32) -> Duration {
     let doublings = failures.saturating_sub(1) / FAILURES_PER_DOUBLING;
-    let factor = 1_u32.checked_shl(doublings).unwrap_or(u32::MAX);
-    FAILURE_PAUSE_MIN.saturating_mul(factor).min(FAILURE_PAUSE_MAX)
+    Doubling::new(FAILURE_PAUSE_MIN, FAILURE_PAUSE_MAX).after(doublings)
 }
 
 /// The one line per failure, which fail2ban reads (`docs/guide/security.md`). What the client chose
