@@ -1,5 +1,5 @@
 //! Clients that others wrote, against the built binary: what they send is what they read back, and what Python's
-//! Maildir reader finds when the node is stopped. A client that is not installed is reported as a skip.
+//! Maildir reader finds when the node is stopped.
 
 mod curl;
 mod damaged;

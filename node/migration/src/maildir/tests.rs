@@ -165,11 +165,17 @@ fn a_directory_without_permission_is_in_the_report() {
     let closed = directory.path().join(".Closed/cur");
     fs::set_permissions(&closed, Permissions::from_mode(0o0)).unwrap();
     let mut report = Report::default();
-    let found = read(directory.path(), &mut report);
-    // Root may read everything.
-    let is_root = rustix::process::geteuid().is_root();
-    assert_eq!((found[0].1.len(), found[1].1.len()), (usize::from(is_root), 1));
-    assert_eq!(report.problem_count, u64::from(!is_root));
+    let found = std::thread::scope(|scope| {
+        let reader = scope.spawn(|| {
+            // Root may read everything, but for a thread without its capabilities.
+            let none = rustix::thread::CapabilitySet::empty();
+            let sets = rustix::thread::CapabilitySets { effective: none, permitted: none, inheritable: none };
+            rustix::thread::set_capabilities(None, sets).unwrap();
+            read(directory.path(), &mut report)
+        });
+        reader.join().unwrap()
+    });
+    assert_eq!((found[0].1.len(), found[1].1.len(), report.problem_count), (0, 1, 1));
     fs::set_permissions(&closed, Permissions::from_mode(0o700)).unwrap();
     assert!(matches!(MaildirSource::open(&directory.path().join("none")), Err(Stop::Source(_))));
 }
