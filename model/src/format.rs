@@ -28,8 +28,6 @@ pub enum Feature {
     TokenRevocation,
     /// Delivery results are replicated while the attempt continues.
     PartialResults,
-    /// Nodes share login failures, greylisting, sending rates and MTA-STS policies.
-    Notices,
     /// The account index: one MODSEQ, Emails, threads and objects.
     AccountIndex,
     /// JMAP uploads and submissions.
@@ -70,8 +68,6 @@ pub enum Feature {
     Undelete,
     /// Recovery and restore make clients resynchronise.
     Resync,
-    /// Backup while the cluster runs.
-    Backup,
     /// Compare-and-swap of settings, and what is kept that way: the cluster's configuration, certificates and alerts.
     SettingSwaps,
     /// Links that let a user choose a password.
@@ -98,24 +94,16 @@ pub enum Feature {
     SickNodes,
     /// Audit records say what they are about.
     AuditSubjects,
-    /// The value `sender` of the setting `from-check`.
-    OnBehalf,
     /// Digests of doubtful mail in Junk, and their links.
     JunkDigest,
     /// Folders other than Junk expire, by their owner's choice or the site's default; `ExpungeUnchanged`.
     FolderRetention,
-    /// The spam filter learns from existing mail by itself.
-    ExistingMail,
     /// The send-as grant `*`.
     AnySender,
-    /// Login sources have a prefix for their groups, and a list of groups to merge.
-    SourceGroups,
     /// Domains have tenants, which confine sharing, and caps, which apply enforces.
     Tenants,
     /// Zones and measured bytes decide where replicas, voters and leaders are.
     Zones,
-    /// Searches go to one replica of a shard, and the others do not index it.
-    Indexers,
     /// One node at a time imports mail into an account, and records the first folder of each message.
     ImportLeases,
     /// Nodes that vote, and store only the bodies that a full node may still lack.
@@ -124,32 +112,12 @@ pub enum Feature {
     Dav,
     /// Masked addresses, which resolve and which apply gives to no account or alias.
     Masks,
-    /// Mail of a muted thread goes to Archive.
-    Muting,
-    /// Reminders of unanswered messages, whose times are among those of snoozes.
-    Reminders,
-    /// Nodes of one host name show one self-signed certificate.
-    FallbackCertificates,
-    /// Nodes report whom they reach, and pass on the streams of those whose link is broken.
-    Detours,
-    /// Routes and limits by MX, required TLS, refused recipients, and the settings about relay services.
-    RelayRules,
-    /// An event remembers who has sent its invitation.
-    InvitationSenders,
     /// The directory of colleagues, and the switch for each domain that governs it.
     Colleagues,
-    /// Calendars that follow a URL.
-    Subscriptions,
-    /// Reminders of events by mail.
-    MailedAlarms,
     /// The reaping of a removed account continues where its last entry ended.
     ReapCursor,
-    /// An archive copy for another server names the envelope recipients.
-    ArchivedRecipients,
     /// The commands with which the rename of a domain moves aliases and removed accounts.
     DomainRename,
-    /// A name, logo and colour for the site and for each domain, whose removal deletes them.
-    Brands,
     /// The undo of a COPY or MULTIAPPEND keeps a message that has no other place.
     LastPlaces,
     /// What a role, a membership, a hand-over or a name gave ends with it.
@@ -169,7 +137,7 @@ impl Feature {
         match self {
             Membership => 2,
             CopyParts | AccountImport => 3,
-            NamedRules | AddressBounds | DisabledAccounts | TokenRevocation | PartialResults | Notices => 4,
+            NamedRules | AddressBounds | DisabledAccounts | TokenRevocation | PartialResults => 4,
             AccountIndex => 5,
             Submissions | AppPasswords => 6,
             QueueHolds | FromCheck => 7,
@@ -178,28 +146,15 @@ impl Feature {
             AppendByName | MoreNodes => 10,
             UnfilteredDelivery => 11,
             SendAs | FoundingFormat => 12,
-            Scrub | Undelete | Resync | Backup => 13,
+            Scrub | Undelete | Resync => 13,
             SettingSwaps | PasswordLinks | Rename | Forwarding | Lists | DomainAliases => 14,
             Audit | Console => 15,
             LoginSources => 16,
             SpamFilter => 17,
             Conformance => 18,
-            ExistingMail => 19,
-            FolderRetention => 19,
-            JunkDigest => 19,
-            SourceGroups => 19,
-            Tenants => 19,
-            Zones => 19,
-            Indexers => 19,
-            ImportLeases => 19,
-            Witness => 19,
-            Dav => 19,
-            Masks => 19,
-            Muting | Reminders => 19,
-            SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
-            ReapCursor | ArchivedRecipients | DomainRename | Brands => 20,
-            Detours | FallbackCertificates | RelayRules => 20,
-            InvitationSenders | Colleagues | Subscriptions | MailedAlarms => 20,
+            FolderRetention | JunkDigest | Tenants | Zones | ImportLeases | Witness | Dav | Masks => 19,
+            SickNodes | AuditSubjects | AnySender => 19,
+            ReapCursor | DomainRename | Colleagues => 20,
             LastPlaces | EndingAccess | RelayOauth | ImportHistory | NamedTransfers => 21,
         }
     }

@@ -258,7 +258,7 @@ fn a_directory_with_mail_and_no_mark_takes_no_export() {
     let out = directory.path().join("out");
     fs::create_dir_all(out.join("cur")).unwrap();
     fs::write(out.join("cur/message"), "Subject: old\r\n\r\n").unwrap();
-    expect(&node, &["export", ANN, out.to_str().unwrap(), "--yes"], "", 2, &["a new directory"]);
+    expect(&node, &["export", ANN, out.to_str().unwrap()], "", 2, &["a new directory"]);
     assert_eq!([&out, &out.join("cur")].map(|path| fs::read_dir(path).unwrap().count()), [1, 1]);
 }
 

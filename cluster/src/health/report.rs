@@ -4,7 +4,6 @@ use crate::health::disk::{DiskCondition, DiskReport};
 use crate::health::history::HistoryReport;
 use crate::health::links::Links;
 use crate::health::status::{ClusterStatus, GroupStatus, Role};
-use crate::limits::CATCH_UP_LAG_MAX;
 use crate::runtime::clock::ClockTrust;
 use faults::Fault;
 use model::{GroupId, NodeId};
@@ -23,7 +22,7 @@ pub struct NodeReport {
     /// Message files that it could not create or delete, by group; groups without any are omitted.
     pub deferred_names: BTreeMap<GroupId, u64>,
     /// Its disk, clock and replicas.
-    pub health: Option<NodeHealth>,
+    pub health: NodeHealth,
     /// Its links to its peers.
     pub links: Links,
     /// Only while it copies shards.
@@ -106,15 +105,12 @@ impl NodeReport {
     }
 
     fn is_fenced(&self, group: GroupId) -> bool {
-        self.health.as_ref().is_some_and(|health| health.history.fenced.contains_key(&group))
+        self.health.history.fenced.contains_key(&group)
     }
 
     /// The index that every replica of the group should have applied by now.
     fn due(&self, status: &GroupStatus) -> Option<u64> {
-        match &self.health {
-            Some(health) => health.applied_earlier.get(&status.group).copied(),
-            None => status.applied?.checked_sub(CATCH_UP_LAG_MAX),
-        }
+        self.health.applied_earlier.get(&status.group).copied()
     }
 }
 
@@ -125,8 +121,9 @@ pub fn obstacle(reports: &Reports, group: GroupId, node: NodeId) -> Option<Obsta
     if report.is_fenced(group) {
         return Some(Obstacle::Fenced);
     }
-    if let Some(health) = report.health.as_ref().filter(|health| health.disk.condition > DiskCondition::Full) {
-        return Some(Obstacle::Disk(health.disk.condition));
+    let condition = report.health.disk.condition;
+    if condition > DiskCondition::Full {
+        return Some(Obstacle::Disk(condition));
     }
     let sound = reports.values().filter(|other| !other.is_fenced(group));
     let replicas = Vec::from_iter(sound.filter_map(|other| Some((other, other.group(group)?))));
@@ -145,20 +142,15 @@ pub fn obstacle(reports: &Reports, group: GroupId, node: NodeId) -> Option<Obsta
         return Some(Obstacle::Behind { entries: most.saturating_sub(own.applied.unwrap_or(0)) });
     }
     // Last, because such a replica may still commit.
-    let health = report.health.as_ref()?;
     // New mail is deferred as soon as a nearly full witness is needed.
-    let holds_mail = health.witness.is_some() && !group.is_directory();
+    let holds_mail = report.health.witness.is_some() && !group.is_directory();
     let unfit = if holds_mail { DiskCondition::NearlyFull } else { DiskCondition::Slow };
-    let condition = health.disk.condition;
     (condition >= unfit).then_some(Obstacle::Disk(condition))
 }
 
 /// A broken link counts against one of its ends: never the leader, and of two followers the one with the higher id.
 fn cut_off(reports: &Reports, group: &GroupStatus, node: NodeId) -> Option<NodeId> {
-    let misses = |from: NodeId, to: NodeId| {
-        let health = reports.get(&from).and_then(|report| report.health.as_ref());
-        health.is_some_and(|health| health.unreachable.contains(&to))
-    };
+    let misses = |from, to| reports.get(&from).is_some_and(|report| report.health.unreachable.contains(&to));
     let is_cut = |one, other| misses(one, other) || misses(other, one);
     let voters = group.replicas.iter().filter(|at| at.voter && reports.contains_key(&at.node));
     let mut before = Vec::from_iter(voters.map(|at| at.node));
@@ -199,7 +191,7 @@ mod tests {
             let node = NodeId(id);
             let status =
                 ClusterStatus { node, node_name: String::new(), ca_fingerprint: String::new(), groups: vec![group] };
-            let health = Some(NodeHealth { applied_earlier: [(GROUP, earlier)].into(), ..NodeHealth::default() });
+            let health = NodeHealth { applied_earlier: [(GROUP, earlier)].into(), ..NodeHealth::default() };
             (
                 node,
                 NodeReport {
@@ -216,7 +208,7 @@ mod tests {
     }
 
     fn health(reports: &mut Reports, node: u64) -> &mut NodeHealth {
-        reports.get_mut(&NodeId(node)).unwrap().health.as_mut().unwrap()
+        &mut reports.get_mut(&NodeId(node)).unwrap().health
     }
 
     fn obstacles(reports: &Reports) -> [Option<Obstacle>; 3] {
@@ -227,13 +219,6 @@ mod tests {
     fn lag_is_measured_in_time() {
         assert_eq!(obstacles(&three([(9_000, 5_000), (8_000, 4_000), (5_000, 1_000)])), [None; 3]);
         assert_eq!(obstacles(&three([(9, 9), (9, 9), (8, 8)])), [None, None, Some(Obstacle::Behind { entries: 1 })]);
-    }
-
-    #[test]
-    fn lag_among_earlier_releases_is_measured_in_entries() {
-        let mut reports = three([(1_000, 0), (900, 0), (100, 0)]);
-        reports.values_mut().for_each(|report| report.health = None);
-        assert_eq!(obstacles(&reports), [None, None, Some(Obstacle::Behind { entries: 900 })]);
     }
 
     #[test]

@@ -9,6 +9,5 @@ pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(365 * DAY_SECONDS);
 pub const CERTIFICATE_LIFE_LEFT_MIN: Duration = Duration::from_secs(30 * DAY_SECONDS);
 /// A certificate that outlasts a new one by more than this was signed under a wrong clock, and is replaced.
 pub const CERTIFICATE_LIFE_EXCESS_MAX: Duration = Duration::from_secs(7 * DAY_SECONDS);
-/// Interval at which a running node checks whether its certificate is about to expire. Peers of earlier releases
-/// reject one that was signed under a clock far behind until then.
+/// Interval at which a running node checks whether its certificate is about to expire.
 pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);

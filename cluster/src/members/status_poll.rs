@@ -108,7 +108,7 @@ pub async fn overview(context: &NodeContext) -> BTreeMap<NodeId, NodeReport> {
         status: context.status(),
         clock_offset_ms: 0,
         deferred_names: deferred_names(context),
-        health: Some(local_health(context)),
+        health: local_health(context),
         links: Links::new(),
         copying: None,
     };
@@ -138,7 +138,7 @@ async fn request_report(context: &NodeContext, node: NodeId) -> Option<NodeRepor
         status,
         clock_offset_ms,
         deferred_names: names.unwrap_or_default(),
-        health: Some(health?),
+        health: health?,
         links: links.unwrap_or_default(),
         copying,
     })

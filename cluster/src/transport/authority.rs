@@ -183,7 +183,7 @@ fn node_params(node: NodeId, now: SystemTime) -> Result<CertificateParams, rcgen
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     params.use_authority_key_identifier_extension = true;
-    // Valid for peers of earlier releases, however far this clock is ahead of theirs.
+    // Valid at once, however far this clock is ahead.
     params.not_before = rcgen::date_time_ymd(1970, 1, 1);
     params.not_after = params.not_before + since_epoch(now) + CERTIFICATE_LIFE;
     Ok(params)

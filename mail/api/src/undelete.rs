@@ -71,14 +71,12 @@ pub struct DeletedPage {
     /// Messages restored or erased. In an owner's listing, the messages of all pages.
     pub count: u64,
     /// Messages that were not restored because their folder already has them.
-    #[serde(default)]
     pub skipped: u64,
     /// Events and contacts that a selection without a kind has restored or erased.
-    #[serde(default)]
     pub resources: u64,
     /// The events among them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub events: Option<u64>,
+    #[serde(default)]
+    pub events: u64,
     /// What else a restore has left out, or switched off.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

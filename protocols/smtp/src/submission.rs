@@ -35,8 +35,8 @@ pub fn without_foreign_sender(header: &[u8], may_use: impl Fn(&str) -> bool) -> 
 /// Marks a message that was accepted although its sender may not use its From address. The field's name is Sendmail's.
 pub const UNVERIFIED_AUTHOR: &str = "X-Authentication-Warning: From address not verified\r\n";
 
-/// The same for a message that was accepted because of its [`agents`]. It begins alike, so that older nodes do not
-/// sign for the author either.
+/// The same for a message that was accepted because of its [`agents`]. It begins alike, so that nothing signs for
+/// the author either.
 pub const ON_BEHALF: &str = "X-Authentication-Warning: From address not verified, sent on its behalf\r\n";
 
 /// Whether a header section has [`ON_BEHALF`].

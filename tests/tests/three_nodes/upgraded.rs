@@ -2,16 +2,12 @@
 //! doubled, and a client that was away fetches the exact difference. `tests/upgrade.sh OLD` runs it.
 
 use super::loaded::Loaded;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use clients::imap::Imap;
-use clients::smtp::Smtp;
 use std::env;
-use tests::cluster::{Cluster, PASSWORD, PATIENCE};
+use tests::cluster::{Cluster, PATIENCE};
 use tests::node::run_binary;
 
 const USER: &str = "away@example.org";
-const PRINTER: &str = "printer@example.org";
 
 /// UIDVALIDITY, HIGHESTMODSEQ, and UIDs with flags of a folder that nobody else changes.
 #[derive(Debug, PartialEq)]
@@ -27,18 +23,6 @@ fn look(imap: &mut Imap) -> Kept {
     let (uidvalidity, modseq) = (number("[UIDVALIDITY"), number("[HIGHESTMODSEQ"));
     let fetched = imap.ok("UID FETCH 1:* (FLAGS)").unwrap().text();
     Kept { uidvalidity, modseq, messages: fetched.lines().map(str::to_owned).collect() }
-}
-
-/// The final reply code for a submitted message whose From is not an address of the account.
-fn foreign_author(cluster: &Cluster, node: usize) -> u16 {
-    cluster.wait_for("a final reply to a submission", PATIENCE, || {
-        let mut smtp = Smtp::connect(cluster.address(node, "submission")).ok()?;
-        smtp.command("EHLO printer").ok()?;
-        let login = STANDARD.encode(format!("\0{PRINTER}\0{PASSWORD}"));
-        smtp.command(&format!("AUTH PLAIN {login}")).ok()?.expect(235).ok()?;
-        let reply = smtp.deliver(PRINTER, &[PRINTER], b"From: scanner@example.org\r\n\r\nscan\r\n").ok()?;
-        (reply.code / 100 != 4).then_some(reply.code)
-    })
 }
 
 #[test]
@@ -60,9 +44,6 @@ fn nodes_get_a_new_release_one_by_one_while_clients_work() {
     imap.ok("EXPUNGE").unwrap();
     let before = look(&mut imap);
 
-    loaded.cluster.add_account(PRINTER);
-    let old_reply = foreign_author(&loaded.cluster, 0);
-
     let load = loaded.work();
     loaded.progress("on the earlier release", 200);
     run_binary(None);
@@ -79,15 +60,11 @@ fn nodes_get_a_new_release_one_by_one_while_clients_work() {
                 assert!(done.status.success(), "{command:?}: {done:?}");
             }
         }
-        assert_eq!(foreign_author(&loaded.cluster, node), old_reply, "node {node} treats From as the old release did");
     }
 
     let mut imap = loaded.cluster.imap(1, USER).unwrap();
     imap.ok("SELECT INBOX").unwrap();
-    let threads = loaded.cluster.wait_for("mail of the earlier release is indexed", PATIENCE, || {
-        let threads = imap.ok("FETCH 1:* (THREADID)").ok()?.text();
-        (!threads.contains("NIL")).then_some(threads)
-    });
+    let threads = imap.ok("FETCH 1:* (THREADID)").unwrap().text();
     let ids: Vec<&str> = threads.lines().filter_map(|line| line.split_once("THREADID ")).map(|(_, id)| id).collect();
     assert!(ids.len() == 5 && ids.iter().all(|id| *id == ids[0]), "one conversation: {threads}");
     loaded.progress("after the format rose", 100);
@@ -95,7 +72,6 @@ fn nodes_get_a_new_release_one_by_one_while_clients_work() {
     loaded.cluster.wait_until("the current format is active", PATIENCE, || {
         loaded.cluster.cli(0, &["alias", "send-as", "team@example.org", "off"]).status.success()
     });
-    assert_eq!(foreign_author(&loaded.cluster, 0), old_reply);
     load.stop();
     loaded.check(&[0, 1, 2]);
 

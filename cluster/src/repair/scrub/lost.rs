@@ -41,7 +41,7 @@ pub enum SearchError {
     /// The list of members cannot be read.
     #[error("the members of the cluster are unknown just now")]
     NoMembers,
-    /// A member is unreachable or not upgraded, or its disk has failed.
+    /// A member is unreachable, or its disk has failed.
     #[error("{node} may have a sound copy, and has not answered ({reason})")]
     NoAnswer {
         /// Its name.

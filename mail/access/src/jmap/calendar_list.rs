@@ -1,7 +1,7 @@
 //! Lists the accounts that share calendars with a user, for the session and for push. As [`super::shared_list`], it
 //! grants nothing and makes do with old rows.
 
-use super::shared_list::{Freshness, mail_sharers, read_for_list};
+use super::shared_list::{Freshness, hints, mail_sharers, read_for_list};
 use super::sharing::find_account;
 use crate::dav_service::access;
 use crate::limits::SHARING_OWNERS_MAX;
@@ -13,11 +13,10 @@ use mail_core::quota::read_directory;
 use mail_mailbox::sharing::DAV_HINTS;
 use mail_mailbox::{Mailboxes, broken};
 use model::directory::groups;
-use model::mailbox::row;
-use model::mailbox::sharing::{Grantee, owners as mail_hints};
+use model::mailbox::sharing::Grantee;
 use model::{AccountId, GroupId, Read, ReadError};
 use protocols_base::store::StoreError;
-use protocols_dav::{Rights, Service, collection, sharing};
+use protocols_dav::{Rights, Service, collection};
 use protocols_jmap::calendar_states::CalendarStates;
 use protocols_jmap::calendars::takes_events;
 use protocols_jmap::session::{Shared, SharedAccount};
@@ -40,20 +39,6 @@ pub(super) enum Sharing {
     Nothing,
     /// Its rows cannot be read, or are stale.
     Unknown,
-}
-
-/// The accounts that have shared something with a user by name.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Hints {
-    mail: Vec<AccountId>,
-    calendars: Vec<AccountId>,
-}
-
-/// Reads both kinds of [`Hints`] in one call. Released nodes know only [`super::shared_list::ListHints`].
-#[derive(Serialize, Deserialize)]
-pub(super) struct ListAllHints {
-    user: Account,
-    freshness: Freshness,
 }
 
 /// What each of some owners in one shard shares with a user.
@@ -85,23 +70,21 @@ pub(super) async fn session_accounts(
     directory: &Directory,
     freshness: Freshness,
 ) -> Result<Shared, StoreError> {
-    let hints: Hints =
-        mailboxes.delegator.call(user, ListAllHints { user: user.clone(), freshness }, mailboxes).await?;
+    let hints = hints(mailboxes, user, freshness).await?;
     let owners = calendar_owners(mailboxes, user.id, hints.calendars)?;
     let mail = mail_sharers(mailboxes, user.id, directory, hints.mail, freshness);
     let (mail, candidates) = join(mail, shared_calendars(mailboxes, user.id, directory, owners, freshness)).await;
     Ok(Shared { mail: mail?, calendars: candidates?.into_iter().filter_map(Candidate::listed).collect() })
 }
 
-/// All candidates, by id; none before the format has calendars.
+/// All candidates, by id.
 pub(super) async fn calendar_sharers(
     mailboxes: &Mailboxes,
     user: &Account,
     directory: &Directory,
     freshness: Freshness,
 ) -> Result<Vec<Candidate>, StoreError> {
-    let hints: Hints =
-        mailboxes.delegator.call(user, ListAllHints { user: user.clone(), freshness }, mailboxes).await?;
+    let hints = hints(mailboxes, user, freshness).await?;
     let owners = calendar_owners(mailboxes, user.id, hints.calendars)?;
     shared_calendars(mailboxes, user.id, directory, owners, freshness).await
 }
@@ -154,25 +137,6 @@ pub(super) async fn shared_calendars(
 fn local_groups(mailboxes: &Mailboxes, user: AccountId) -> Result<BTreeSet<String>, StoreError> {
     let groups = read_directory(&mailboxes.proposer.cluster).and_then(|rows| groups::groups_of(&rows, user));
     groups.map_err(|error| broken(&error))
-}
-
-impl Call for ListAllHints {
-    const KIND: &'static str = "jmap.all-sharing-hints";
-    type Context = Mailboxes;
-    type Answer = Hints;
-
-    async fn run(self, mailboxes: Mailboxes) -> Result<Hints, StoreError> {
-        let ListAllHints { user: Account { id, shard, .. }, freshness } = self;
-        let reading = read_for_list(&mailboxes, shard, freshness, move |from, is_stale| {
-            // A replica that is still being filled knows nothing of the user.
-            if is_stale && row::account(from, id)?.is_none() {
-                return Ok(None);
-            }
-            let mail = mail_hints(from, id, SHARING_OWNERS_MAX)?;
-            Ok(Some(Hints { mail, calendars: sharing::hinted_owners(from, id)? }))
-        });
-        reading.await?.ok_or(StoreError::Unavailable)
-    }
 }
 
 impl Call for ListCalendarSharers {

@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct ExportContacts {
     pub owner: Account,
+    /// The id of one address book; `None` for all.
+    pub book: Option<String>,
     pub is_version_4: bool,
     /// The id of the last card that the client has.
     pub after: Option<Vec<u8>>,
@@ -31,35 +33,7 @@ impl Work for ExportContacts {
     }
 
     async fn run(self, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
-        self.send(None, mailboxes, out).await
-    }
-}
-
-/// The contacts of one address book. It is a kind of its own, because released nodes read [`ExportContacts`].
-#[derive(Clone, Serialize, Deserialize)]
-pub(super) struct ExportBook {
-    pub export: ExportContacts,
-    /// The book's id.
-    pub book: String,
-}
-
-impl Work for ExportBook {
-    const KIND: &'static str = "jmap.export-address-book";
-    type Context = Mailboxes;
-    type Answer = Part;
-
-    fn advance(&mut self, answer: &Part) {
-        self.export.advance(answer);
-    }
-
-    async fn run(self, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
-        self.export.send(Some(self.book), mailboxes, out).await
-    }
-}
-
-impl ExportContacts {
-    async fn send(self, book: Option<String>, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
-        let ExportContacts { owner: Account { id, shard, .. }, is_version_4, mut after } = self;
+        let ExportContacts { owner: Account { id, shard, .. }, book, is_version_4, mut after } = self;
         loop {
             let (bodies, book) = (mailboxes.proposer.cluster.bodies(), book.clone());
             let read = mailboxes.read(shard, move |rows| {

@@ -30,6 +30,13 @@ pub(super) enum Freshness {
 
 /// The accounts that have shared something with a user by name.
 #[derive(Serialize, Deserialize)]
+pub(super) struct Hints {
+    pub mail: Vec<AccountId>,
+    pub calendars: Vec<AccountId>,
+}
+
+/// Reads both kinds of [`Hints`] in one call.
+#[derive(Serialize, Deserialize)]
 pub(super) struct ListHints {
     user: Account,
     freshness: Freshness,
@@ -45,6 +52,11 @@ pub(super) struct ListSharers {
     freshness: Freshness,
 }
 
+/// Reads them in the user's shard.
+pub(super) async fn hints(mailboxes: &Mailboxes, user: &Account, freshness: Freshness) -> Result<Hints, StoreError> {
+    mailboxes.delegator.call(user, ListHints { user: user.clone(), freshness }, mailboxes).await
+}
+
 /// The accounts that share folders with a user, by id. A client takes a missing account for revoked, so candidates
 /// that cannot be read now are kept, and it is an error if the candidates are unknown.
 pub(super) async fn shared_accounts(
@@ -53,8 +65,8 @@ pub(super) async fn shared_accounts(
     directory: &Directory,
     freshness: Freshness,
 ) -> Result<Vec<SharedAccount>, StoreError> {
-    let hinted = mailboxes.delegator.call(user, ListHints { user: user.clone(), freshness }, mailboxes).await?;
-    mail_sharers(mailboxes, user.id, directory, hinted, freshness).await
+    let hints = hints(mailboxes, user, freshness).await?;
+    mail_sharers(mailboxes, user.id, directory, hints.mail, freshness).await
 }
 
 /// As [`Self::shared_accounts`], from hints that were read already.
@@ -112,16 +124,17 @@ pub(super) async fn read_for_list<T: Send + 'static>(
 impl Call for ListHints {
     const KIND: &'static str = "jmap.sharing-hints";
     type Context = Mailboxes;
-    type Answer = Vec<AccountId>;
+    type Answer = Hints;
 
-    async fn run(self, mailboxes: Mailboxes) -> Result<Vec<AccountId>, StoreError> {
+    async fn run(self, mailboxes: Mailboxes) -> Result<Hints, StoreError> {
         let ListHints { user: Account { id, shard, .. }, freshness } = self;
         let reading = read_for_list(&mailboxes, shard, freshness, move |from, is_stale| {
             // A replica that is still being filled knows nothing of the user.
             if is_stale && row::account(from, id)?.is_none() {
                 return Ok(None);
             }
-            owners(from, id, SHARING_OWNERS_MAX).map(Some)
+            let mail = owners(from, id, SHARING_OWNERS_MAX)?;
+            Ok(Some(Hints { mail, calendars: protocols_dav::sharing::hinted_owners(from, id)? }))
         });
         reading.await?.ok_or(StoreError::Unavailable)
     }

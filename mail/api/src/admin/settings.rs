@@ -96,7 +96,6 @@ pub struct SettingsOutcome {
     /// Where the named or changed settings have no effect.
     pub overrides: Vec<SettingOverride>,
     /// Sentences about consequences of the new values that may not be meant.
-    #[serde(default)]
     pub warnings: Vec<String>,
 }
 

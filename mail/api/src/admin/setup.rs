@@ -50,10 +50,8 @@ pub struct SetupStatus {
     /// Whether the node was given a certificate.
     pub has_own_certificate: bool,
     /// The relay services whose rules the node knows.
-    #[serde(default)]
     pub relay_providers: Vec<RelayProvider>,
     /// The id of the one that the setting `relay` names.
-    #[serde(default)]
     pub relay_provider: Option<String>,
 }
 

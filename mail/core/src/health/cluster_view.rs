@@ -75,7 +75,7 @@ impl ClusterView<'_> {
         let report = self.reports.get(&node);
         let groups = report.map_or(&[][..], |report| &report.status.groups);
         let lags = groups.iter().map(|group| self.lag(group.group, node));
-        let disk = report.and_then(|report| report.health.as_ref()).map(|health| &health.disk);
+        let disk = report.map(|report| &report.health.disk);
         let placed = || self.groups.values().filter(|row| row.replica_on(node).is_some()).count();
         NodeItem {
             id: node.0,
@@ -259,7 +259,7 @@ mod tests {
                 status,
                 clock_offset_ms: 0,
                 deferred_names: BTreeMap::new(),
-                health: None,
+                health: cluster::NodeHealth::default(),
                 links: BTreeMap::new(),
                 copying: None,
             },
@@ -305,7 +305,7 @@ mod tests {
         let witness = Some(cluster::WitnessReport::default());
         let mut health = cluster::NodeHealth { witness, ..cluster::NodeHealth::default() };
         health.disk.condition = DiskCondition::NearlyFull;
-        reports.get_mut(&NodeId(2)).unwrap().health = Some(health);
+        reports.get_mut(&NodeId(2)).unwrap().health = health;
         let witnesses = &BTreeSet::from([NodeId(2)]);
         let view = ClusterView { here: NodeId(1), nodes: &nodes, witnesses, groups: &groups, reports: &reports };
         assert_eq!(Vec::from_iter(view.nodes().iter().map(|node| node.witness)), [false, true, false]);

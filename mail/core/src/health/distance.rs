@@ -11,7 +11,7 @@ type Reports = BTreeMap<NodeId, NodeReport>;
 
 /// The shorter of the two ends' measurements, since a busy node measures too much. `None` unless both are reachable.
 pub(super) fn round_trip(reports: &Reports, one: NodeId, other: NodeId) -> Option<Duration> {
-    let measured = |by: &NodeReport, to: NodeId| by.health.as_ref()?.round_trips.get(&to).copied();
+    let measured = |by: &NodeReport, to: NodeId| by.health.round_trips.get(&to).copied();
     measured(reports.get(&one)?, other).into_iter().chain(measured(reports.get(&other)?, one)).min()
 }
 
@@ -48,7 +48,7 @@ mod tests {
         let report = |(id, row): (u64, [u64; 3])| {
             let node = NodeId(id);
             let peers = (0..).map(NodeId).zip(row.map(Duration::from_millis)).filter(|(peer, _)| *peer != node);
-            let health = Some(NodeHealth { round_trips: peers.collect(), ..NodeHealth::default() });
+            let health = NodeHealth { round_trips: peers.collect(), ..NodeHealth::default() };
             let status =
                 ClusterStatus { node, node_name: String::new(), ca_fingerprint: String::new(), groups: vec![] };
             (

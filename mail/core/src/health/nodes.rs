@@ -27,18 +27,16 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
     let mut findings = Findings::default();
     if let Some(report) = report {
         // Offsets are measured against this node's clock, which may be the wrong one.
-        let is_measured = view.reports.get(&view.here).is_none_or(|own| clock_error_ms(trust(own)).is_none());
-        findings.found.extend(clock(name, trust(report), if is_measured { report.clock_offset_ms } else { 0 }));
+        let is_measured = view.reports.get(&view.here).is_none_or(|own| clock_error_ms(own.health.clock).is_none());
+        findings.found.extend(clock(name, report.health.clock, if is_measured { report.clock_offset_ms } else { 0 }));
         findings.found.extend(distance::judge(view.reports, node, |node| view.name(node)));
         let unresolved = report.links.iter().filter(|(_, link)| link.is_unresolved && link.fault.is_none());
         let unresolved = unresolved.filter_map(|(peer, _)| Some(view.nodes.get(peer)?.facts.address.as_str()));
         findings.found.extend(links::unresolved(name, &Vec::from_iter(unresolved)));
         findings.found.extend(stopped(name, report));
         findings.found.extend(deferred_names(name, report));
-    } else {
-        findings.skip(&[Kind::Clock, Kind::Distance, Kind::Lag, Kind::ReplicaStopped], Some(name));
-    }
-    if let Some(health) = report.and_then(|report| report.health.as_ref()) {
+
+        let health = &report.health;
         findings.found.extend(disk_fault(name, &health.disk));
         findings.found.extend(disk_space(name, &health.disk, view.witnesses.contains(&node)));
         findings.found.extend(unknown_peers(name, &health.unknown_peers));
@@ -46,6 +44,7 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
         findings.found.extend(incidents(name, &health.history, now));
         findings.found.extend(set_aside(name, health.history.set_aside));
     } else {
+        findings.skip(&[Kind::Clock, Kind::Distance, Kind::Lag, Kind::ReplicaStopped], Some(name));
         findings.skip(&[Kind::DiskFault, Kind::OldData, Kind::SetAside], Some(name));
         findings.skip(&[Kind::Rollback, Kind::Divergence], None);
     }
@@ -120,10 +119,6 @@ pub fn free_space(space: Space) -> admin::Finding {
         free if free < DISK_LOW_PERCENT => Severity::Warning.finding("disk", text, remedy),
         _ => admin::Finding::ok("disk", text),
     }
-}
-
-fn trust(report: &NodeReport) -> ClockTrust {
-    report.health.as_ref().map_or(ClockTrust::Unconfirmed, |health| health.clock)
 }
 
 fn clock_error_ms(trust: ClockTrust) -> Option<u64> {

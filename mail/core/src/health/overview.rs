@@ -66,7 +66,7 @@ impl ClusterOverview {
             let mut disks = BTreeMap::new();
             for node in &nodes {
                 let id = NodeId(node.id);
-                let health = reports.get(&id).and_then(|report| report.health.as_ref());
+                let health = reports.get(&id).map(|report| &report.health);
                 if node.witness {
                     let report = health.and_then(|health| health.witness);
                     let defers = is_witness_full && health.is_some_and(|health| nodes::lacks_space(&health.disk));

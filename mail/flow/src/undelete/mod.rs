@@ -345,7 +345,7 @@ fn resource_ids<'a>(items: impl Iterator<Item = &'a (MessageId, Retained)>) -> (
 fn with_resources(page: DeletedPage, selection: &Selection, (count, events): (u64, u64)) -> DeletedPage {
     match selection.is_of_resources() {
         true => DeletedPage { count, ..page },
-        false => DeletedPage { resources: count, events: Some(events.min(count)), ..page },
+        false => DeletedPage { resources: count, events: events.min(count), ..page },
     }
 }
 

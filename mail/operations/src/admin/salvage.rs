@@ -52,7 +52,7 @@ async fn set_aside(admin: &Admin, decision: Option<(String, String)>) -> Result<
 /// Refuses if a node reports set-aside mail, which nothing would show after its removal.
 pub(super) async fn check_removable(admin: &Admin, node: NodeId, name: &str) -> Result<(), AdminError> {
     let report = admin.services.cluster.overview().await.remove(&node);
-    match report.and_then(|report| report.health).map_or(0, |health| health.history.set_aside) {
+    match report.map_or(0, |report| report.health.history.set_aside) {
         0 => Ok(()),
         count => Err(AdminError::refused(format!("{name} has the only copy of set-aside messages ({count})"))
             .remedy("run there: mailnode cluster set-aside")),

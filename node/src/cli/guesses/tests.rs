@@ -90,8 +90,8 @@ fn what_destroys_is_marked() {
     const WORDS: [&str; 10] =
         ["remove", "revoke", "purge", "prune", "discard", "forget", "disable", "off", "force", "yes"];
     // These delete nothing by themselves, and ask about particular values or side effects.
-    const ASK_SOMETIMES: [&str; 6] =
-        [" export", " settings set", " backup set", " account rename", " domain rename", " group add"];
+    const ASK_SOMETIMES: [&str; 5] =
+        [" settings set", " backup set", " account rename", " domain rename", " group add"];
 
     let mut unmarked = Vec::new();
     for (path, command) in tree(&parser(), String::new()) {

@@ -265,7 +265,6 @@ impl Undelete<'_> {
                 fields.extend(json!(effects).as_object().cloned().unwrap_or_default());
                 listing::json(&serde_json::Value::Object(fields))?;
             } else {
-                let events = events.unwrap_or(0);
                 let others = counts(&[(events, "event", "events"), (resources - events, "contact", "contacts")]);
                 let parts = [vec![status::count(count, one, many)], others].concat();
                 listing::print(&format!("{verb} {}\n", parts.join(", ")))?;
@@ -299,7 +298,7 @@ impl Undelete<'_> {
             self.total.count += page.count;
             self.total.skipped += page.skipped;
             self.total.resources += page.resources;
-            *self.total.events.get_or_insert(0) += page.events.unwrap_or(0);
+            self.total.events += page.events;
             for note in page.notes {
                 if !self.total.notes.contains(&note) {
                     self.total.notes.push(note);

@@ -2,7 +2,7 @@
 
 use super::imap_accounts;
 use super::imap_server::Endpoint;
-use crate::cli::arguments::{Consent, Listing};
+use crate::cli::arguments::Listing;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::{json, print};
 use clap::{Args, Subcommand};
@@ -210,10 +210,6 @@ pub struct ExportArguments {
     /// Output format
     #[arg(long, default_value = "maildir")]
     pub format: ExportFormat,
-    // Nothing is asked, but scripts pass `--yes`.
-    /// Confirmation
-    #[command(flatten)]
-    pub consent: Consent,
     /// How the report is shown
     #[command(flatten)]
     pub listing: Listing,

@@ -42,8 +42,8 @@ struct List {
 
 /// Ends the `queryState` of such a list: it differs from that of the final list, and names no state to continue from.
 const PENDING: &str = "~";
-/// Ends the `queryState` of a final list for which documents were searched. A node of an older release, or with other
-/// settings, makes another list from the same Emails, and the changes of one do not apply to the other.
+/// Ends the `queryState` of a final list for which documents were searched. A node with other settings makes another
+/// list from the same Emails, and the changes of one do not apply to the other.
 const WITH_DOCUMENTS: &str = "+";
 
 /// What makes a list.

@@ -8,7 +8,7 @@ use model::queue::row::Progress;
 use model::queue::{NewQueued, QueueCommand};
 use model::{Command, GroupId, Reply};
 
-/// Queues one, if the cluster's format has waiting copies.
+/// Queues one.
 pub async fn send(client: &mut Client, shard: GroupId, has_mailboxes: bool) {
     let world = client.world().clone();
     if world.cluster(world.any_machine()).is_none() {

@@ -2,7 +2,7 @@
 
 use super::UserMail;
 use super::answers::{IntoAnswer, JSON, problem, unavailable};
-use crate::jmap::contacts_export::{ExportBook, ExportContacts};
+use crate::jmap::contacts_export::ExportContacts;
 use crate::limits::CONTACTS_FILE_BYTES_MAX;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
@@ -19,11 +19,7 @@ use std::io;
 impl UserMail {
     pub(super) async fn export_contacts(&self, book: Option<String>, is_version_4: bool) -> io::Result<Content> {
         let (mailboxes, account) = (&self.backend.mailboxes, self.owner.id);
-        let export = ExportContacts { owner: self.owner.clone(), is_version_4, after: None };
-        if let Some(book) = book {
-            let parts = mailboxes.delegator.stream(&self.owner, ExportBook { export, book }, mailboxes);
-            return as_file(parts, account).await;
-        }
+        let export = ExportContacts { owner: self.owner.clone(), book, is_version_4, after: None };
         let parts = mailboxes.delegator.stream(&self.owner, export, mailboxes);
         as_file(parts, account).await
     }

@@ -37,10 +37,8 @@ pub struct SourceStored {
     /// To be registered at an OpenID provider.
     pub redirect_uri: Option<String>,
     /// With `adopt`: the accounts that it takes over for whichever user has their address, the oldest first.
-    #[serde(default)]
     pub adoptable: Vec<String>,
     /// How many more there are than fit into the reply.
-    #[serde(default)]
     pub adoptable_omitted: u64,
 }
 

@@ -17,8 +17,8 @@ commands! { Accounts:
         redact: foreign_ties,
     }
 
-    /// As [`AccountRemove`], with options that an earlier release would ignore there. To cancel meetings, the account
-    /// leaves first.
+    /// As [`AccountRemove`], which the previous release still sends, with options. To cancel meetings, the account leaves
+    /// first.
     "account-removal" AccountRemoval {
         address: String, cancel_meetings: bool, keep_references: bool, dry_run: bool,
     } -> "removed" RemovedAccount {
@@ -45,7 +45,7 @@ commands! { Accounts:
         risk: Harmless, redact: any_foreign_changes,
     }
 
-    /// A command of its own, since an earlier release would ignore a new field and make the change.
+    /// A command of its own, as a running node of the previous release expects it.
     "account-enable-dry-run" AccountEnableDryRun { address: String, enabled: bool } -> "changed" ChangeReport {
         text: format!("account {} {address} --dry-run", if *enabled { "enable" } else { "disable" }),
         rights: if *enabled { on_users(&[DomainAdmin], [address]) } else { on_others(&[DomainAdmin], [address]) },

@@ -8,7 +8,7 @@ commands! { Domains:
         rights: allow(&[], [name]), effect: Changes(Directory, Steps), risk: Harmless, redact: nothing,
     }
 
-    /// Only one without accounts and aliases. Released clients expect no report, so it must be asked for.
+    /// Only one without accounts and aliases. The previous release reports effects only if asked.
     "domain-remove" DomainRemove {
         name: String, #[serde(default, skip_serializing_if = "std::ops::Not::not")] with_effects: bool,
     } -> "changed?" Option<ChangeReport> {

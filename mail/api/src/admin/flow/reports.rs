@@ -11,7 +11,6 @@ pub struct ReceivedReports {
     /// Nodes that did not answer, each with the reason: what they received is missing.
     pub missing: Vec<String>,
     /// Mail that looks like a report but cannot be read, the latest first.
-    #[serde(default)]
     pub unreadable: Vec<UnreadableReport>,
 }
 

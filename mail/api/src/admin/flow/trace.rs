@@ -25,7 +25,6 @@ pub struct TraceItem {
     /// What happened, in the words of the log.
     pub event: String,
     /// The event and its details as a sentence. The wording may change.
-    #[serde(default)]
     pub text: String,
     /// What else is known.
     pub details: BTreeMap<String, String>,

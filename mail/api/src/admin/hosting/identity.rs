@@ -28,10 +28,8 @@ pub struct DnsRecordItem {
     /// Its value as a zone file has it.
     pub value: String,
     /// What it is for; may be empty.
-    #[serde(default)]
     pub comment: String,
     /// What the DNS has now, when that was asked for.
-    #[serde(default)]
     pub check: Option<DnsCheckItem>,
 }
 
@@ -43,6 +41,5 @@ pub struct DnsCheckItem {
     /// What is wrong and what to do; may be empty.
     pub remark: String,
     /// What the DNS has instead or as well: texts, host names or addresses.
-    #[serde(default)]
     pub found: Vec<String>,
 }

@@ -10,7 +10,6 @@ pub struct Tenancy {
     /// Its accounts share folders only within this tenant; `None`: with all domains that have no tenant.
     pub tenant: Option<String>,
     /// Whether its users neither see their colleagues' names and busy times, nor are seen.
-    #[serde(default)]
     pub directory_off: bool,
     /// How many accounts it has.
     pub accounts: u64,

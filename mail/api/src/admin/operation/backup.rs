@@ -178,10 +178,8 @@ pub struct RestoreReport {
     /// Contacts, filters and the like, for one account.
     pub objects: u64,
     /// What these are.
-    #[serde(default)]
     pub object_kinds: RestoredObjects,
     /// Events and tasks, for one account.
-    #[serde(default)]
     pub events: u64,
     /// Queued messages, all on hold.
     pub held: u64,

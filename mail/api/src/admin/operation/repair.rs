@@ -10,26 +10,19 @@ pub struct RepairReport {
     /// The group.
     pub shard: u32,
     /// Why its replica here has stopped; `None` while it runs.
-    #[serde(default)]
     pub failure: Option<String>,
     /// The next log entry to be applied here.
-    #[serde(default)]
     pub next_entry: u64,
     /// The last log entry here.
-    #[serde(default)]
     pub last_entry: Option<u64>,
     /// Names on disk that are not in line with the rows.
-    #[serde(default)]
     pub names: u64,
     /// Some of them, each with its error.
-    #[serde(default)]
     #[schema(value_type = Vec<Vec<String>>)]
     pub some_names: Vec<(String, String)>,
     /// What was done; nothing in a dry run.
-    #[serde(default)]
     pub done: Vec<String>,
     /// Whether it was a dry run.
-    #[serde(default)]
     pub dry_run: bool,
 }
 

@@ -47,50 +47,36 @@ pub struct StatusReport {
     /// Whether new mail is refused because the disk is nearly full.
     pub disk_full: bool,
     /// When this node last finished a scrub (RFC 3339).
-    #[serde(default)]
     pub scrubbed_at: Option<String>,
     /// Whether it is scrubbing now.
-    #[serde(default)]
     pub scrubbing: bool,
     /// Certificates that are missing, end soon or are for another name.
-    #[serde(default)]
     pub certificate_warnings: Vec<String>,
     /// `None` when no backup is set.
-    #[serde(default)]
     pub backup: Option<BackupStatus>,
     /// Whether the spam filter is on.
-    #[serde(default)]
     pub spam_filter: bool,
     /// Fingerprint of the cluster's authority.
     pub cluster: String,
     /// Where it listens.
     pub listeners: Vec<ListenerItem>,
     /// Optional listeners whose addresses could not be bound; each also has a note.
-    #[serde(default)]
     pub unavailable_listeners: Vec<UnavailableListener>,
     /// What the cluster can lose right now, in plain words.
-    #[serde(default)]
     pub outlook: Vec<String>,
     /// The same as data.
-    #[serde(default)]
     pub health: Option<crate::admin::Health>,
     /// The findings of all nodes, the most urgent first.
-    #[serde(default)]
     pub attention: Vec<crate::admin::Attention>,
     /// Whether the counts, the backup or the spam filter could not be read; those fields are then empty.
-    #[serde(default)]
     pub incomplete: bool,
     /// The nodes of the cluster, by name.
-    #[serde(default)]
     pub nodes: Vec<NodeItem>,
     /// Every group with its leader and replicas, the directory first.
-    #[serde(default)]
     pub shards: Vec<ShardItem>,
     /// Every zone, and whether it may fail; empty while no node has one.
-    #[serde(default)]
     pub zones: Vec<crate::admin::ZoneItem>,
     /// The background jobs of this node, by name.
-    #[serde(default)]
     pub jobs: Vec<crate::admin::JobItem>,
 }
 

@@ -8,13 +8,10 @@ use utoipa::ToSchema;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Effects {
     /// Sorted by kind, change, subject and object.
-    #[serde(default)]
     pub effects: Vec<EffectItem>,
     /// The same in a few sentences, each for many effects.
-    #[serde(default)]
     pub effects_summary: Vec<String>,
     /// False if there may be more effects than those listed.
-    #[serde(default)]
     pub effects_complete: bool,
 }
 

@@ -16,10 +16,8 @@ pub struct DomainItem {
     /// Accounts in it.
     pub accounts: u64,
     /// The domain whose addresses it has too.
-    #[serde(default)]
     pub alias_of: Option<String>,
     /// Its own tenant, or that of the domain whose alias it is.
-    #[serde(default)]
     pub tenant: Option<String>,
     /// The DNS records that were missing or wrong at the last periodic check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,16 +40,12 @@ pub struct AccountItem {
     /// When it was made, RFC 3339.
     pub created: String,
     /// The name of its owner, may be empty.
-    #[serde(default)]
     pub name: String,
     /// Whether it belongs to no person.
-    #[serde(default)]
     pub shared: bool,
     /// What it may administer.
-    #[serde(default)]
     pub role: Option<crate::admin::Role>,
     /// The login sources that it is linked to.
-    #[serde(default)]
     pub sources: Vec<String>,
     /// Bytes of its messages; absent while its shard cannot be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -73,13 +67,10 @@ pub struct AccountDetails {
     /// Addresses, and domains as `@domain`, that it may send as besides its own; sorted.
     pub send_as: Vec<String>,
     /// Where its mail is forwarded.
-    #[serde(default)]
     pub forward: Option<Forwarding>,
     /// Whether it has an authenticator app.
-    #[serde(default)]
     pub second_factor: bool,
     /// The PAM or LDAP source that has its password, address and name.
-    #[serde(default)]
     pub password_source: Option<String>,
     /// The ids of the removed accounts that it continues, after an undelete or a restore.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -161,10 +152,8 @@ pub struct AliasItem {
     /// Where its mail goes.
     pub targets: Vec<String>,
     /// Who may write to it: `anyone`, or any of `members`, `accounts`, addresses and `@domain`s.
-    #[serde(default)]
     pub senders: Vec<String>,
     /// Those of its targets that lead nowhere.
-    #[serde(default)]
     pub dead_ends: Vec<String>,
 }
 

@@ -17,11 +17,9 @@ pub struct SpamStatus {
     /// How many samples of each label that takes.
     pub samples_needed: u64,
     /// How many more samples of spam it needs. Those that count only for their own account do not help.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub spam_lacking: Option<u64>,
+    pub spam_lacking: u64,
     /// How many more samples of good mail it needs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ham_lacking: Option<u64>,
+    pub ham_lacking: u64,
     /// Samples of spam.
     pub spam_samples: u64,
     /// Samples of good mail.

@@ -118,5 +118,5 @@ fn hash(text: &str) -> Result<BodyHash, AdminError> {
 }
 
 fn unanswered(error: SearchError) -> AdminError {
-    AdminError::unavailable(error.to_string()).remedy("start and upgrade every node, and repeat the command")
+    AdminError::unavailable(error.to_string()).remedy("start every node, and repeat the command")
 }

@@ -5,19 +5,16 @@ use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::join_all;
-use mail_api::admin::{AdminError, NodeItem, Severity};
-use mail_core::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space, stuck_removals};
+use mail_api::admin::{AdminError, NodeItem};
+use mail_core::health::{ClusterOverview, Findings, Kind, stuck_removals};
 use mail_core::peer_messages::Query;
 use model::NodeId;
 use serde::{Deserialize, Serialize};
 
 /// As JSON.
-#[derive(Default, Serialize, Deserialize)]
-#[serde(default)]
+#[derive(Serialize, Deserialize)]
 struct Answer {
-    disk: Option<String>,
-    certificates: Vec<String>,
-    findings: Option<Findings>,
+    findings: Findings,
 }
 
 impl Admin {
@@ -46,14 +43,7 @@ impl Admin {
     /// # Errors
     /// Why there is no answer, in words.
     pub async fn answer_health(&self) -> Result<Bytes, String> {
-        let findings = self.services.local_node.findings().await;
-        let certificates = findings.found.iter().filter(|finding| finding.kind == Kind::Certificate);
-        let low = self.services.cluster.disk().space.map(free_space).filter(|free| free.severity != Severity::Ok);
-        let answer = Answer {
-            disk: low.map(|free| format!("only {}; {}", free.text, free.remedy)),
-            certificates: certificates.map(Finding::detail).collect(),
-            findings: Some(findings),
-        };
+        let answer = Answer { findings: self.services.local_node.findings().await };
         serde_json::to_vec(&answer).map(Bytes::from).map_err(|error| error.to_string())
     }
 }
@@ -61,20 +51,13 @@ impl Admin {
 async fn ask(cluster: &Cluster, NodeItem { id, name, reachable, .. }: &NodeItem) -> Findings {
     let query = Bytes::copy_from_slice(&[Query::Health.tag()]);
     let answer = if *reachable { cluster.ask(NodeId(*id), query, ANSWER_TIMEOUT).await.ok() } else { None };
-    let mut findings = Findings::default();
-    match answer.and_then(|answer| serde_json::from_slice(&answer).ok()) {
-        Some(Answer { findings: Some(findings), .. }) => return findings,
-        Some(Answer { disk, certificates, .. }) => {
-            let warning = |kind, text| Finding::new(kind, Level::Warning, name, text);
-            findings.found.extend(disk.map(|text| warning(Kind::Disk, format!("on {name}, {text}"))));
-            findings.found.extend(certificates.into_iter().map(|text| warning(Kind::Certificate, text)));
-        }
-        None => {
-            let kinds =
-                [Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown, Kind::Blocked, Kind::DnsList, Kind::Job];
-            findings.skip(&kinds, Some(name));
-            findings.skip(&[Kind::Backup], Some(name));
-        }
+    if let Some(Answer { findings }) = answer.and_then(|answer| serde_json::from_slice(&answer).ok()) {
+        return findings;
     }
+
+    let mut findings = Findings::default();
+    let kinds = [Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown, Kind::Blocked, Kind::DnsList, Kind::Job];
+    findings.skip(&kinds, Some(name));
+    findings.skip(&[Kind::Backup], Some(name));
     findings
 }

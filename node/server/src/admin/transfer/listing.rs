@@ -13,7 +13,7 @@ pub(super) struct Listing(pub AccountId, pub Of);
 pub(super) enum Of {
     Folders,
     Messages { folder: FolderId, after: u32 },
-    Contacts { after: Option<Vec<u8>> },
+    Contacts { book: Option<String>, after: Option<Vec<u8>> },
     FirstFolders { after: Option<Vec<u8>> },
     Events { calendar: String, after: Option<String> },
     History { number: u32 },
@@ -28,27 +28,10 @@ impl Query for Listing {
         match of {
             Of::Folders => rows::folders(from, account).map(TransferReply::Folders),
             Of::Messages { folder, after } => rows::messages(from, account, folder, after),
-            Of::Contacts { after } => personal::contacts(from, account, None, after),
+            Of::Contacts { book, after } => personal::contacts(from, account, book.as_deref(), after),
             Of::Events { calendar, after } => calendars::events(from, account, &calendar, after.as_deref()),
             Of::FirstFolders { after } => rows::first_folders(from, account, after.as_deref()),
             Of::History { number } => history::read(from, account, number).map(TransferReply::History),
         }
-    }
-}
-
-/// The next contacts of an address book. A kind of its own, since an earlier release cannot decode another [`Of`].
-#[derive(Serialize, Deserialize)]
-pub(super) struct BookListing {
-    pub account: AccountId,
-    pub book: String,
-    pub after: Option<Vec<u8>>,
-}
-
-impl Query for BookListing {
-    const KIND: &'static str = "transfer.book";
-    type Answer = TransferReply;
-
-    fn read(self, from: &dyn Read) -> Result<TransferReply, ReadError> {
-        personal::contacts(from, self.account, Some(&self.book), self.after)
     }
 }

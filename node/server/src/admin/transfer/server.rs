@@ -2,7 +2,7 @@
 
 use super::super::{AdminError, frame};
 use super::connections::Connections;
-use super::listing::{BookListing, Listing, Of};
+use super::listing::{Listing, Of};
 use super::{END, GIVEN_UP, calendars, history, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{IMPORT_FACTS_PER_CHUNK, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
@@ -46,7 +46,6 @@ impl Transfers {
     /// Lists mailboxes for the transfers of other nodes.
     pub fn add_kinds(kinds: &mut Kinds) {
         kinds.query::<Listing>();
-        kinds.query::<BookListing>();
     }
 
     /// Serves a connection for one mailbox, from the reply to [`command::Transfer`] on.
@@ -257,10 +256,8 @@ impl Session {
         match request {
             TransferRequest::Folders => self.list(Of::Folders).await,
             TransferRequest::Messages { folder, after } => self.list_messages(FolderId(folder), after).await,
-            TransferRequest::Contacts { after } => self.list(Of::Contacts { after }).await,
-            TransferRequest::BookContacts { book, after } => {
-                self.mailboxes.delegator().query(&self.owner, BookListing { account, book, after }).await
-            }
+            TransferRequest::Contacts { after } => self.list(Of::Contacts { book: None, after }).await,
+            TransferRequest::BookContacts { book, after } => self.list(Of::Contacts { book: Some(book), after }).await,
             TransferRequest::Events { calendar, after } => self.list(Of::Events { calendar, after }).await,
             TransferRequest::Create { name, special_use } => self.create(name, special_use).await,
             TransferRequest::Subscribe { name } => {

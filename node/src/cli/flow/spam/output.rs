@@ -11,7 +11,7 @@ use node_server::terminal::table;
 
 pub fn status(status: &SpamStatus) -> String {
     let SpamStatus { threshold, spam_samples, ham_samples, digest, .. } = status;
-    let (spam, ham) = (status.spam_lacking.unwrap_or(0), status.ham_lacking.unwrap_or(0));
+    let (spam, ham) = (status.spam_lacking, status.ham_lacking);
     let silent = format!("needs {spam} more spam and {ham} more ham; until then only the built-in rules work");
     let mut text = format!("filter     {}\nthreshold  {threshold}\n", spam_filter(status.enabled));
     text += &format!("model      {}\n", if status.ready { "ready" } else { &silent });

@@ -17,7 +17,7 @@
 
   let { status }: { status: Schema["SpamStatus"] } = $props();
   const counts = $derived({ spam: status.spam_samples, ham: status.ham_samples });
-  const lacking = $derived({ spam: status.spam_lacking!, ham: status.ham_lacking! });
+  const lacking = $derived({ spam: status.spam_lacking, ham: status.ham_lacking });
   const origins = $derived(status.origins.filter(({ spam, ham }) => spam + ham > 0));
   let isLearning = $state(false);
   let address = $state("");
