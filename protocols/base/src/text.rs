@@ -65,7 +65,7 @@ pub fn guess(bytes: &[u8]) -> &'static Encoding {
 }
 
 /// For chardetng one wrong byte rules UTF-8 out, but a title that was cut within a character must not garble a file.
-pub fn is_mostly_utf8(bytes: &[u8]) -> bool {
+fn is_mostly_utf8(bytes: &[u8]) -> bool {
     let wide = || bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars()).filter(|it| !it.is_ascii()).count();
     let wrong = || bytes.utf8_chunks().filter(|chunk| !chunk.invalid().is_empty()).count();
     str::from_utf8(bytes).is_ok() || wide() > wrong()

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// Work and answers have no stable layout, so only equal releases exchange them. Raise the number when a layout
 /// changes between two builds that have the same version and may meet.
-const RELEASE: &str = concat!(env!("CARGO_PKG_VERSION"), "/2");
+const RELEASE: &str = concat!(env!("CARGO_PKG_VERSION"), "/3");
 
 /// What a frame costs beyond its bytes, so that the window also bounds the number of tiny frames.
 const FRAME_COST: usize = 64;

@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn while_the_start_waits_a_look_gets_the_reason_and_a_change_waits_on() {
+    async fn while_the_start_waits_a_look_gets_the_reason_and_a_change_waits_longer() {
         let stage = Stage::default();
         let reason = async |command: AdminCommand| stage.admit(&command).await.err().map(|error| error.to_string());
         assert!(reason(command::Status.into()).await.unwrap().contains("still starting"));

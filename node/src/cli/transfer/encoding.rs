@@ -1,7 +1,6 @@
 //! `--encoding`, for files that are neither UTF-8 nor UTF-16.
 
 use encoding_rs::Encoding;
-use protocols_base::text::is_mostly_utf8;
 use std::io;
 use zeroize::Zeroizing;
 
@@ -23,7 +22,8 @@ pub fn parse(name: &str) -> Result<&'static Encoding, String> {
 pub fn convert(bytes: Zeroizing<Vec<u8>>, encoding: Option<&'static Encoding>) -> io::Result<Zeroizing<Vec<u8>>> {
     let Some(encoding) = encoding.filter(|_| str::from_utf8(&bytes).is_err()) else { return Ok(bytes) };
     // Such a code page takes any byte, so it would garble the passwords in UTF-8 without an error.
-    if encoding.is_single_byte() && is_mostly_utf8(&bytes) {
+    let is_utf8 = |line: &[u8]| !line.is_ascii() && str::from_utf8(line).is_ok();
+    if encoding.is_single_byte() && bytes.split(|byte| *byte == b'\n').any(is_utf8) {
         return Err(io::Error::other(format!("the text mixes UTF-8 with {}; save it in one of them", encoding.name())));
     }
 
@@ -43,7 +43,7 @@ mod tests {
         assert_eq!(read(b"Wa\xb3\xeasa", "cp1250").unwrap().as_slice(), "Wałęsa".as_bytes());
         assert_eq!(read("Wałęsa".as_bytes(), "cp1250").unwrap().as_slice(), "Wałęsa".as_bytes());
         assert!(read(b"\x95,", "cp932").is_none());
-        assert!(read(b"p\xc3\xa4ss\nB\xc3\xbcro\nRen\xe9", "cp1252").is_none());
+        assert!(read(b"p\xc3\xa4ss\nRen\xe9", "cp1252").is_none());
         assert!(parse("klingon").is_err() && parse("utf-16").is_err());
     }
 }
