@@ -174,7 +174,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 let response = sent.await.map_err(rpc_error);
                 return Ok(futures::stream::iter([response]).boxed());
             }
-            // A replica that has every entry needs no stream yet.
+            // The stream is opened for the first request.
             let Some(first) = requests.next().await else {
                 return Ok(futures::stream::empty().boxed());
             };
@@ -184,7 +184,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
             let opened = async { self.peer_client.transport()?.open(self.node, Service::Append, head, deadline).await };
             let opened = opened.await;
             if opened.is_err() && faults::planted(Fault::UnreachableCounted) {
-                return Ok(requests.take(1).map(|request| Ok(Ok(pipeline::end_of(&request)))).boxed());
+                return Ok(requests.map(|request| Ok(Ok(pipeline::end_of(&request)))).boxed());
             }
             let (peer_client, node) = (self.peer_client.clone(), self.node);
             // Every node reads its copy of the directory without a barrier.
