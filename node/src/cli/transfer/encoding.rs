@@ -14,7 +14,9 @@ pub fn parse(name: &str) -> Result<&'static Encoding, String> {
         _ => name,
     };
     Encoding::for_label(label.as_bytes()).filter(|encoding| encoding.is_ascii_compatible()).ok_or_else(|| {
-        "expected a code page such as windows-1250, windows-1251, shift_jis or gbk; UTF-16 is known by its byte order mark".to_owned()
+        "expected a code page such as windows-1250, windows-1251, shift_jis or gbk; UTF-16 is known by its byte order \
+         mark"
+            .to_owned()
     })
 }
 
